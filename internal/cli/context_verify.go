@@ -120,7 +120,7 @@ func tryConnection(inv *invocation, from source.Source) (clusterID string, err e
 	if clusterID == "" {
 		description = "a cluster without a readable id, which kstate cannot tell from another"
 	}
-	p.Verdict(term.Good, term.Plain.Sprintf("ZooKeeper %s has %s: %s.", live, description, rules.Size(cluster)))
+	p.Verdict(term.Good, term.Plain.Sprintf("ZooKeeper %s has %s: %s.", live, description, rules.DescribeSize(cluster)))
 	if identity == "" {
 		p.Line(term.Plain.Of("kstate has not authenticated to ZooKeeper."))
 	} else {

@@ -14,14 +14,14 @@ import (
 // doesn't show whether it is gaining on its leaders.
 const extraPauses = 3
 
-// A replicationProgress holds two record counts for the same interval.
-type replicationProgress struct {
+// A ReplicationProgress holds two record counts for the same interval.
+type ReplicationProgress struct {
 	copied  int64 // replicated by a follower
 	written int64 // produced to its leaders
 }
 
 // add counts the records of one partition between two measurements, if both know the follower's log end.
-func (p *replicationProgress) add(first, second followerLag) {
+func (p *ReplicationProgress) add(first, second followerLag) {
 	if first.end != state.Unknown && second.end != state.Unknown {
 		p.copied += second.end - first.end
 		p.written += second.leaderEnd - first.leaderEnd
@@ -30,10 +30,10 @@ func (p *replicationProgress) add(first, second followerLag) {
 
 // isInconclusive reports whether the follower isn't clearly catching up, which would take twice as
 // many records as were written. Below that, a single burst of records could change the result.
-func (p replicationProgress) isInconclusive() bool { return p.written > 0 && p.copied < 2*p.written }
+func (p ReplicationProgress) isInconclusive() bool { return p.written > 0 && p.copied < 2*p.written }
 
 // isFallingBehind reports whether the follower replicated some records, but fewer than were written.
-func (p replicationProgress) isFallingBehind() bool { return p.copied > 0 && p.copied < p.written }
+func (p ReplicationProgress) isFallingBehind() bool { return p.copied > 0 && p.copied < p.written }
 
 // isStillLagging reports whether the follower is lagging on tp even though it has had time to catch
 // up. Partitions being reassigned are exempt, because they replicate at their own pace.
@@ -80,8 +80,8 @@ func (r *round) askMidwayEnds(ctx context.Context) {
 }
 
 // midwayProgress returns the follower's progress from the first pass until askMidwayEnds.
-func (r *round) midwayProgress(follower *broker) replicationProgress {
-	var progress replicationProgress
+func (r *round) midwayProgress(follower *broker) ReplicationProgress {
+	var progress ReplicationProgress
 	for tp, followerEnd := range follower.current.midwayEnds {
 		first, isFollower := follower.current.lags[tp]
 		leader := r.byID[r.view.Partition(tp).Leader()]
@@ -96,7 +96,7 @@ func (r *round) midwayProgress(follower *broker) replicationProgress {
 // isTooSlow reports whether the follower replicated the given partitions between the two passes, but
 // more slowly than they grew.
 func (r *round) isTooSlow(follower *broker, partitions []model.TopicPartition) bool {
-	var progress replicationProgress
+	var progress ReplicationProgress
 	for _, tp := range partitions {
 		first, measured := follower.first.lags[tp]
 		if measured && r.isStillLagging(tp, follower, first) {

@@ -103,7 +103,7 @@ func TestProgressComparesReplicatedWithWrittenRecords(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			var progress replicationProgress
+			var progress ReplicationProgress
 			progress.add(first, tt.second)
 
 			checkEqual(t, "isInconclusive", progress.isInconclusive(), tt.wantInconclusive)

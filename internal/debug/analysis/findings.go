@@ -32,7 +32,7 @@ func (a *Auditor) check(f *frame.Frame, s *Snapshot) *finding.Attention {
 		return nil
 	case errors.Is(s.Err, ErrNoZnodes):
 		// Without znodes, the controller's state transitions are the only evidence.
-		findings := rules.OfTransitions(f)
+		findings := rules.ProblemsInLogs(f)
 		if !f.Mode.Observes() {
 			findings.Unknown = s.Err.Error()
 		}

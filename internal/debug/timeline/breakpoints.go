@@ -128,7 +128,7 @@ func (t *timeline) findingsAt(n int) *finding.Attention {
 // that breakpoints can match it.
 func newFindings(before, after *finding.Attention) iter.Seq[query.Record] {
 	return func(yield func(query.Record) bool) {
-		for c := range rules.NewConcerns(before, after) {
+		for c := range rules.AddedConcerns(before, after) {
 			if !yield(query.Record{Record: &history.Record{}, Finding: c}) {
 				return
 			}

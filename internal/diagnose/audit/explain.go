@@ -22,13 +22,13 @@ func (a *Audit) Explain(subject model.Subject) (*finding.Explanation, error) {
 // dead broker behind an offline partition. frameFindings are the findings that the dashboard has
 // derived from its current frame instead of the znodes. Other callers pass nil.
 func (a *Audit) addRemediesTo(e *finding.Explanation, frameFindings []finding.Finding) {
-	findings := slices.Concat(e.Problems, a.checker.Related(e, frameFindings))
+	findings := slices.Concat(e.Problems, a.checker.RelatedFindings(e, frameFindings))
 	a.AddRemedies(findings)
-	findings = rules.BlamePause(e, findings, frameFindings)
+	findings = rules.AddPauseCause(e, findings, frameFindings)
 
 	// The list starts with copies of e's own problems, which now have their remedies.
 	ownCount := copy(e.Problems, findings)
 	related := findings[ownCount:]
-	rules.ShowRemedies(e, related)
-	a.checker.MentionRetirement(e)
+	rules.AddRemediesToCauses(e, related)
+	a.checker.ShortenRetirements(e)
 }

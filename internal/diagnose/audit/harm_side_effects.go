@@ -40,7 +40,7 @@ func (l *sideEffectList) addAbout(level finding.Harm, prefix string, partitions 
 func (h *harm) describeIn(r *finding.Remedy, intended []model.TopicPartition) {
 	l := &sideEffectList{worst: r.Harm}
 	for _, topic := range h.erasedTopics {
-		l.add(finding.LosesOffsets, topic+" will be deleted: "+rules.IfDeleted(topic))
+		l.add(finding.LosesOffsets, topic+" will be deleted: "+rules.EffectOfDeletion(topic))
 	}
 
 	// An intended loss needs a warning even if the simulation didn't show it, unless the plan's own
@@ -94,7 +94,7 @@ func (l *sideEffectList) addLosses(h *harm, intended, unconfirmed []model.TopicP
 func (l *sideEffectList) addDamagedInternalTopics(lost []model.TopicPartition) {
 	for _, topic := range []string{model.GroupMetadataTopic, model.TransactionStateTopic} {
 		if slices.ContainsFunc(lost, func(tp model.TopicPartition) bool { return tp.Topic == topic }) {
-			l.add(finding.LosesOffsets, rules.IfDamaged(topic))
+			l.add(finding.LosesOffsets, rules.EffectOfLostRecords(topic))
 		}
 	}
 }

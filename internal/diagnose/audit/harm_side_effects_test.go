@@ -65,7 +65,7 @@ func TestEveryHarmHasWarning(t *testing.T) {
 			name:        "offsets topic loses records",
 			harm:        lossOfNewestRecords(offsets),
 			wantLevel:   finding.LosesOffsets,
-			wantWarning: rules.IfDamaged(offsets.Topic),
+			wantWarning: rules.EffectOfLostRecords(offsets.Topic),
 		},
 		{
 			name:        "partition loses all records",
@@ -134,7 +134,7 @@ func TestStartingEmptyBrokerMayLoseOnlyUnrecoverableRecords(t *testing.T) {
 	plan := firstPlan(t, rules.OfflinePartition, broker3LastInSync)
 	ifDiskIsLost := plan.Else // the alternative, which starts broker 3 empty and names the loss of t-0
 	if ifDiskIsLost == nil {
-		t.Fatalf("got no branch for a lost disk in: %s", plan.Words())
+		t.Fatalf("got no branch for a lost disk in: %s", plan.Sentence())
 	}
 
 	tests := []struct {

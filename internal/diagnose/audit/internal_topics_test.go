@@ -18,7 +18,7 @@ import (
 
 // Starting the dead broker would let the pending deletion finish.
 func TestInternalTopicDeletionIsCancelledBeforeBrokerStarts(t *testing.T) {
-	cancelThenStart := rules.InOrder(rules.CancelDeletion, rules.StartBroker)
+	cancelThenStart := rules.JoinRemedyKinds(rules.CancelDeletion, rules.StartBroker)
 
 	t.Run("offsets topic", func(t *testing.T) {
 		snap := loadIncident(t, "offsets-topic-marked")

@@ -13,14 +13,14 @@ import (
 // records. Remedy.Tested is a stronger claim. It also depends on the kind of remedy, and is withdrawn
 // if the simulated part left out partitions that may be at risk.
 func (j *judge) simulatedRemedy(p rules.Plan, h *harm, part *whatif.Part) finding.Remedy {
-	p = j.checker.WithPrerequisites(j.checker.WithCostOfStops(p))
+	p = j.checker.WithPrerequisites(j.checker.WithDowntimeWarnings(p))
 	if whatif.QueryCouldSettle(lossesExcept(h.losses, p.Loses()), j.Cluster) {
 		p = rules.QueryFirst(p)
 	}
 
 	remedy := j.describe(p, h)
 	remedy.Simulated = true
-	remedy.Tested = rules.IsTested(remedy.Kind) && !p.SeeksCause()
+	remedy.Tested = rules.IsTested(remedy.Kind) && !p.ReadsLogs()
 	if part.Unchecked > 0 {
 		markNotTestedOn(&remedy, text.Plural(part.Unchecked, "partition")+" at risk: the copy would be too large")
 	}

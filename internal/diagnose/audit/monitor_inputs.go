@@ -52,9 +52,9 @@ func (m *Monitor) updateInputs(snap *state.Snapshot, f *frame.Frame) (changed bo
 	blockers := rules.BlockersOf(m.cluster, f, m.deletionBlockers)
 	changed = clusterChanged || hold != m.hold || !blockers.Equal(m.deletionBlockers)
 
-	// Simulations leave out the request in Hold.Untried, at which kstate's own controller is paused.
+	// Simulations leave out the request in Hold.UnsimulatedRequest, at which kstate's own controller is paused.
 	// If that request is a different one now, the previous remedies would promise too much.
-	if hold.Untried != m.hold.Untried && m.last != nil {
+	if hold.UnsimulatedRequest != m.hold.UnsimulatedRequest && m.last != nil {
 		m.last = withConcerns(m.last, withoutRemedies(m.last.Concerns))
 	}
 	m.hold = hold

@@ -99,7 +99,7 @@ func (a *Result) assessOutage(ctx context.Context, brokers []int32, simulate sto
 	if patience := a.checker.Patience(); patience.SuspendsJudgement() {
 		const undecided = "cannot tell whether it is safe to stop %s: %s; %s"
 		nextStep := "try again in a few seconds"
-		if otherwise := a.checker.IfControllerFails(); otherwise != "" {
+		if otherwise := a.checker.ControllerLoopCaveat(); otherwise != "" {
 			nextStep += " (" + otherwise + ")"
 		}
 		return nil, source.Unknown(fmt.Errorf(undecided, model.NameBrokers(brokers), patience, nextStep))

@@ -72,7 +72,7 @@ func (a *Result) failoverObstacle(brokers []int32) objection {
 	}
 
 	// If the controller stops too, its successor must not make things worse.
-	if f := rules.First(a.Findings, rules.HarmByNextController...); f != nil && wouldStop(a.Cluster.Controller().ID) {
+	if f := rules.First(a.Findings, rules.KindsWorsenedByFailover...); f != nil && wouldStop(a.Cluster.Controller().ID) {
 		return objectionWith("the resulting controller failover would do harm", f)
 	}
 	return objection{}

@@ -81,10 +81,10 @@ func (a *Result) explainClientEffects(o *Outage, effects *whatif.Difference) {
 	for _, topic := range []string{model.GroupMetadataTopic, model.TransactionStateTopic} {
 		inTopic := func(tp model.TopicPartition) bool { return tp.Topic == topic }
 		if n := len(filter(unwritable, inTopic)); n > 0 {
-			o.Clients = append(o.Clients, rules.IfUnwritable(a.Cluster.View().Topic(topic), n))
+			o.Clients = append(o.Clients, rules.EffectOfUnwritable(a.Cluster.View().Topic(topic), n))
 		}
 		if slices.ContainsFunc(effects.Lost, inTopic) {
-			o.Clients = append(o.Clients, rules.IfDamaged(topic))
+			o.Clients = append(o.Clients, rules.EffectOfLostRecords(topic))
 		}
 	}
 

@@ -212,7 +212,7 @@ func TestIfDownWarnsOfLostOffsetsOnlyInTheirTopic(t *testing.T) {
 		topic       string // loses records to an unclean election when broker 3 stops
 		wantClients []string
 	}{
-		{model.GroupMetadataTopic, []string{rules.IfDamaged(model.GroupMetadataTopic)}},
+		{model.GroupMetadataTopic, []string{rules.EffectOfLostRecords(model.GroupMetadataTopic)}},
 		{"v", nil},
 	}
 	for _, tt := range tests {

@@ -47,7 +47,7 @@ func runPrecautionTests(t *testing.T, tests []precautionTest) {
 				wantEqual(t, "guarded plan", text, planText(tt.plan))
 			}
 			if guarded.Else != nil {
-				text += "\n" + guarded.Else.Words() // the alternative, such as what to do if a disk is lost
+				text += "\n" + guarded.Else.Sentence() // the alternative, such as what to do if a disk is lost
 			}
 			texttest.CheckInOrder(t, text, tt.want...)
 			wantAbsent(t, text, tt.dontWant...)

@@ -210,7 +210,7 @@ func TestShorteningRetirementKeepsEveryFix(t *testing.T) {
 			wantEqual(t, "has a retirement before", hasRetirement(), true)
 
 			explanation.Subject = model.PartitionAsSubject(model.TP("t", 0))
-			result.checker.MentionRetirement(explanation)
+			result.checker.ShortenRetirements(explanation)
 
 			wantEqual(t, "has a retirement afterwards", hasRetirement(), false)
 			if got := cause.SimulatedFixes(); !reflect.DeepEqual(got, want) {

@@ -13,7 +13,7 @@ import (
 
 // resolves reports whether e's plan is acceptable, and resolved f when it was simulated.
 func (s *sandbox) resolves(e *evaluation, f *finding.Finding) bool {
-	goalReached := e.err == nil && s.stateAfter(e.outcome).checker().Reached(f)
+	goalReached := e.err == nil && s.stateAfter(e.outcome).checker().HasResolved(f)
 
 	// A topic or partition isn't fixed while a broker rejects the controller's requests for it. A
 	// finding about controller startup needs only the controller to start.

@@ -36,9 +36,9 @@ func (ab *actionBuilder) setACL(description, targetPath, deniedPath string, flag
 
 	save := showACL("save the current ACL", deniedPath)
 	set := planOf(action{
-		verb:    finding.ActionOther,
-		words:   description,
-		command: commandLine{program: zookeeperShell, args: args},
+		verb:        finding.ActionOther,
+		description: description,
+		command:     commandLine{program: zookeeperShell, args: args},
 	})
 	verify := showACL("check the new ACL, because a rejected setAcl may still exit with 0", deniedPath)
 
@@ -66,7 +66,7 @@ func (ab *actionBuilder) aclAdminCaveat(path string) string {
 func showACL(description, path string) Plan {
 	return planOf(action{
 		verb:        finding.ActionLook,
-		words:       description,
+		description: description,
 		command:     commandLine{program: zookeeperShell, args: []string{"getAcl", path}},
 		preparatory: true,
 	})

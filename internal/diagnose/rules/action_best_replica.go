@@ -12,7 +12,7 @@ import (
 // In an unclean election, Kafka elects the first live replica, whatever its log contains. The best replica is
 // the one with the longest log, or with the newest records if the logs have diverged. If the brokers have
 // reported their log end offsets, the plans in this file move that replica to the front of the assignment before
-// the election. From Kafka 2.4 on, a reassignment does that (electLongestLog). Before that, it takes a znode
+// the election. From Kafka 2.4 on, a reassignment does that (reorderAndElect). Before that, it takes a znode
 // edit (putBestFirst).
 
 // A betterReplica is the best replica of an offline partition for which Kafka would elect another one.
@@ -32,7 +32,7 @@ func (ab *actionBuilder) findBetterReplica(tp model.TopicPartition) (better bett
 	}
 
 	// Find the replica that Kafka would elect with the current order, and compare its log with the others.
-	election := ab.elected(tp, model.OfflineUncleanStrategy)
+	election := ab.electionOutcome(tp, model.OfflineUncleanStrategy)
 	if election == nil || !election.Unclean {
 		return betterReplica{}, false
 	}
@@ -55,14 +55,14 @@ func (ab *actionBuilder) findBetterReplica(tp model.TopicPartition) (better bett
 	}, true
 }
 
-// electBest returns a plan that runs unclean elections for the given offline partitions. It first reorders the
+// electBestReplicas returns a plan that runs unclean elections for the given offline partitions. It first reorders the
 // replicas of those for which Kafka would not elect the best one. For noOthersOffline, see electUnclean.
-func (ab *actionBuilder) electBest(partitions []model.TopicPartition, noOthersOffline bool) Plan {
+func (ab *actionBuilder) electBestReplicas(partitions []model.TopicPartition, noOthersOffline bool) Plan {
 	var steps []Plan
 	var reordered, unchanged []model.TopicPartition
 	newOrders := map[string][]int32{} // by partition name
 	for _, tp := range partitions {
-		step, newOrder := ab.electLongestLog(tp)
+		step, newOrder := ab.reorderAndElect(tp)
 		if newOrder == nil {
 			unchanged = append(unchanged, tp)
 			continue
@@ -82,9 +82,9 @@ func (ab *actionBuilder) electBest(partitions []model.TopicPartition, noOthersOf
 	return sequence(elections, ab.electUnclean(unchanged, noOthersOffline))
 }
 
-// electLongestLog returns a plan that moves tp's best replica to the front and then requests an unclean
+// reorderAndElect returns a plan that moves tp's best replica to the front and then requests an unclean
 // election. It also returns the new replica order, which is nil if reordering is unnecessary or impossible.
-func (ab *actionBuilder) electLongestLog(tp model.TopicPartition) (plan Plan, newOrder []int32) {
+func (ab *actionBuilder) reorderAndElect(tp model.TopicPartition) (plan Plan, newOrder []int32) {
 	better, found := ab.findBetterReplica(tp)
 	if !found || ab.mayPredate24() {
 		return Plan{}, nil
@@ -104,9 +104,9 @@ func (ab *actionBuilder) electLongestLog(tp model.TopicPartition) (plan Plan, ne
 	newOrder = model.Without(better.newOrder, assignment.Adding)
 
 	elect := planOf(action{
-		kind: InOrder(ReorderReplicas, ElectUnclean),
+		kind: JoinRemedyKinds(ReorderReplicas, ElectUnclean),
 		verb: finding.ActionRun,
-		words: fmt.Sprintf("make broker %d the leader of %s with an unclean election, because it has %s",
+		description: fmt.Sprintf("make broker %d the leader of %s with an unclean election, because it has %s",
 			better.broker, tp, better.advantage),
 		command:           ab.uncleanLeaderCommand(tp, better.broker),
 		dashboardCommands: dashboardUncleanLeader(tp, better.broker),
@@ -139,7 +139,7 @@ func (ab *actionBuilder) putBestFirst(topics []string) Plan {
 				assignment.Replicas = better.newOrder
 			}
 		}
-		edits = append(edits, ab.rewrite(description, topic, reorder))
+		edits = append(edits, ab.rewriteAssignment(description, topic, reorder))
 	}
 
 	if len(edits) == 0 {
@@ -156,7 +156,7 @@ func (ab *actionBuilder) betterReplicasOf(topic string) map[int32]betterReplica 
 	byPartition := map[int32]betterReplica{}
 	for partition := range ab.view.Topic(topic).Partitions() {
 		tp := model.TP(topic, partition)
-		if better, found := ab.findBetterReplica(tp); found && !ab.isMoving(tp) {
+		if better, found := ab.findBetterReplica(tp); found && !ab.isOrWillBeReassigned(tp) {
 			byPartition[partition] = better
 		}
 	}
@@ -168,7 +168,7 @@ func (ab *actionBuilder) betterReplicasOf(topic string) map[int32]betterReplica 
 func (ab *actionBuilder) shorterLogCaveat(partitions []model.TopicPartition) string {
 	var affected []model.TopicPartition
 	for _, tp := range partitions {
-		if !ab.isMoving(tp) {
+		if !ab.isOrWillBeReassigned(tp) {
 			continue
 		}
 		if _, found := ab.findBetterReplica(tp); found {

@@ -34,9 +34,9 @@ func (ab *actionBuilder) findBootstrap() bootstrapServer {
 				continue
 			}
 			if endpoint.Protocol == "PLAINTEXT" {
-				plaintext = append(plaintext, bootstrapServer{address: addressOf(endpoint)})
+				plaintext = append(plaintext, bootstrapServer{address: formatEndpoint(endpoint)})
 			} else {
-				secured = append(secured, bootstrapServer{address: addressOf(endpoint), isSecured: true})
+				secured = append(secured, bootstrapServer{address: formatEndpoint(endpoint), isSecured: true})
 			}
 		}
 	}
@@ -50,7 +50,7 @@ func (ab *actionBuilder) findBootstrap() bootstrapServer {
 
 // unfitToLead reports whether there is a known reason not to make the broker a leader, for example that it is
 // shutting down.
-func (ab *actionBuilder) unfitToLead(id int32) bool { return ab.mayLead(id).Objection() != "" }
+func (ab *actionBuilder) unfitToLead(id int32) bool { return ab.fitnessToLead(id).Objection() != "" }
 
 // respondingServer returns the address at which the broker responded to kstate's queries, if it did.
 func (ab *actionBuilder) respondingServer(broker model.Broker) (server bootstrapServer, ok bool) {
@@ -70,10 +70,10 @@ func (ab *actionBuilder) bootstrapOption() []string {
 	return option("--bootstrap-server", ab.bootstrap().address)
 }
 
-// viaBrokers returns a copy of the kstate command c that sends an admin request through the chosen broker,
+// asAdminRequest returns a copy of the kstate command c that sends an admin request through the chosen broker,
 // instead of writing a znode.
-func (ab *actionBuilder) viaBrokers(c commandLine) commandLine {
-	c.broker = ab.bootstrap()
+func (ab *actionBuilder) asAdminRequest(c commandLine) commandLine {
+	c.bootstrap = ab.bootstrap()
 	return c
 }
 

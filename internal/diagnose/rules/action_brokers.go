@@ -36,7 +36,7 @@ func changesOnBrokers(ids []int32, events ...string) []finding.Change {
 }
 
 // start returns a plan that starts the given brokers without any precautions. To start them safely,
-// use remedyPlanner.bringBack, which chooses the order and adds preconditions.
+// use remedyPlanner.startSafely, which chooses the order and adds preconditions.
 func start(ids ...int32) Plan {
 	var starts []command.Command
 	for _, id := range ids {
@@ -45,7 +45,7 @@ func start(ids ...int32) Plan {
 	return planOf(action{
 		kind:              StartBroker,
 		verb:              finding.ActionStart,
-		words:             "start " + model.NameBrokers(ids),
+		description:       "start " + model.NameBrokers(ids),
 		brokers:           ids,
 		dashboardCommands: starts,
 		changes:           changesOnBrokers(ids, brokerUp),
@@ -61,11 +61,11 @@ func startEmpty(ids ...int32) Plan {
 		description = fmt.Sprintf("start an empty broker with id %d", ids[0])
 	}
 	plan := planOf(action{
-		kind:    StartEmptyBroker,
-		verb:    finding.ActionStartEmpty,
-		words:   description,
-		brokers: ids,
-		changes: append(changesOnBrokers(ids, diskLost), changesOnBrokers(ids, brokerUp)...),
+		kind:        StartEmptyBroker,
+		verb:        finding.ActionStartEmpty,
+		description: description,
+		brokers:     ids,
+		changes:     append(changesOnBrokers(ids, diskLost), changesOnBrokers(ids, brokerUp)...),
 	})
 
 	hasGeneratedID := slices.Max(ids) > lastStaticID // the default of reserved.broker.max.id
@@ -92,7 +92,7 @@ func (ab *actionBuilder) restart(ids ...int32) Plan {
 	return planOf(action{
 		kind:              RestartBroker,
 		verb:              finding.ActionRestart,
-		words:             text.Pluralf(len(ids), "restart %s", "restart %s one at a time", model.NameBrokers(ids)),
+		description:       text.Pluralf(len(ids), "restart %s", "restart %s one at a time", model.NameBrokers(ids)),
 		brokers:           ids,
 		dashboardCommands: restarts,
 		changes:           changes,
@@ -104,7 +104,7 @@ func (ab *actionBuilder) restart(ids ...int32) Plan {
 func manualStartStep(ids []int32, format string, args ...any) Plan {
 	return planOf(action{
 		verb:         finding.ActionOther,
-		words:        fmt.Sprintf(format, args...),
+		description:  fmt.Sprintf(format, args...),
 		brokers:      ids,
 		startsByHand: true,
 	})
@@ -112,12 +112,12 @@ func manualStartStep(ids []int32, format string, args ...any) Plan {
 
 // stop returns a plan that shuts a broker down. It is not simulated.
 func stop(id int32) Plan {
-	return planOf(action{verb: finding.ActionStop, words: fmt.Sprintf("stop broker %d", id), brokers: []int32{id}})
+	return planOf(action{verb: finding.ActionStop, description: fmt.Sprintf("stop broker %d", id), brokers: []int32{id}})
 }
 
 // kill returns a plan that ends the brokers' processes at once, without a controlled shutdown.
 func kill(ids ...int32) Plan {
-	return planOf(action{verb: finding.ActionStop, words: "kill -9 " + model.NameBrokers(ids), brokers: ids})
+	return planOf(action{verb: finding.ActionStop, description: "kill -9 " + model.NameBrokers(ids), brokers: ids})
 }
 
 // moveController returns a plan that forces a controller election by deleting /controller.
@@ -125,7 +125,7 @@ func moveController() Plan {
 	return planOf(action{
 		kind:              MoveController,
 		verb:              finding.ActionRun,
-		words:             "move the controller to another broker",
+		description:       "move the controller to another broker",
 		command:           kstate("controller move"),
 		dashboardCommands: []command.Command{command.MoveController{}},
 		changes:           []finding.Change{{Do: znodeDeleted, Path: znode.ControllerPath}},
@@ -136,16 +136,16 @@ func moveController() Plan {
 // happens once they are in sync, but doesn't prove that they will get there.
 func awaitSync(kind finding.RemedyKind, ids ...int32) Plan {
 	return planOf(action{
-		kind:    kind,
-		verb:    finding.ActionWait,
-		words:   fmt.Sprintf("wait for %s to catch up", model.NameBrokers(ids)),
-		brokers: ids,
-		changes: changesOnBrokers(ids, replicasCatchUp),
+		kind:        kind,
+		verb:        finding.ActionWait,
+		description: fmt.Sprintf("wait for %s to catch up", model.NameBrokers(ids)),
+		brokers:     ids,
+		changes:     changesOnBrokers(ids, replicasCatchUp),
 	})
 }
 
-// waitFor is like awaitSync, but its plan is not simulated.
-func waitFor(ids ...int32) Plan {
+// awaitSyncUnsimulated is like awaitSync, but its plan is not simulated.
+func awaitSyncUnsimulated(ids ...int32) Plan {
 	return awaitSync(AwaitReplica, ids...).withoutSimulation()
 }
 
@@ -153,5 +153,5 @@ func waitFor(ids ...int32) Plan {
 // broker's connections if only one is given. It ignores negative IDs, such as that of an absent controller.
 func repairNetwork(description string, ids ...int32) Plan {
 	brokers := slices.DeleteFunc(model.Distinct(ids), func(id int32) bool { return id < 0 })
-	return planOf(action{verb: finding.ActionRepairNetwork, words: description, brokers: brokers})
+	return planOf(action{verb: finding.ActionRepairNetwork, description: description, brokers: brokers})
 }

@@ -56,13 +56,13 @@ const gap = "\x00"
 type program uint8
 
 const (
-	noProgram          program = iota // the action has no command
-	kstateProgram                     // kstate
-	configsByBroker                   // kafka-configs.sh --bootstrap-server
-	configsByZooKeeper                // kafka-configs.sh --zookeeper
-	zookeeperShell                    // zookeeper-shell.sh
-	consumerGroups                    // kafka-consumer-groups.sh
-	transactions                      // kafka-transactions.sh
+	noProgram             program = iota // the action has no command
+	kstateProgram                        // kstate
+	configsByBroker                      // kafka-configs.sh --bootstrap-server
+	configsByZooKeeper                   // kafka-configs.sh --zookeeper
+	zookeeperShell                       // zookeeper-shell.sh
+	consumerGroupsProgram                // kafka-consumer-groups.sh
+	transactionsProgram                  // kafka-transactionsProgram.sh
 )
 
 // A commandLine is a program and its arguments. It lacks the connection options, which come from a Target.
@@ -70,8 +70,8 @@ type commandLine struct {
 	program program
 	args    []string
 
-	// broker is set for a kstate command that sends an admin request instead of writing a znode.
-	broker bootstrapServer
+	// bootstrap is set for a kstate command that sends an admin request instead of writing a znode.
+	bootstrap bootstrapServer
 }
 
 // kstate returns a command that runs kstate. The subcommand is split at spaces, so it may include constant
@@ -107,7 +107,7 @@ func (c commandLine) argv(target Target) (argv []string, ready bool) {
 	if connectionFlags == nil {
 		connectionFlags = shell.Literals("--zookeeper", placeholder)
 	}
-	printed := finding.Action{Command: c.line(target)}
+	printed := finding.Action{Command: c.shellArgs(target)}
 	argv = printed.CommandLine(connectionFlags).Values()
 
 	// The connection options can have stand-ins too.
@@ -120,13 +120,13 @@ func (c commandLine) hasBlank() bool {
 	return slices.ContainsFunc(c.args, func(arg string) bool { return isBlank(arg) || strings.Contains(arg, gap) })
 }
 
-// line returns the program name and arguments, each with the quoting that it needs in a shell.
-func (c commandLine) line(target Target) shell.Args {
+// shellArgs returns the program name and arguments, each with the quoting that it needs in a shell.
+func (c commandLine) shellArgs(target Target) shell.Args {
 	// The arguments of "kstate replay" are globs such as server.log*, which the shell must expand.
 	hasGlobs := c.program == kstateProgram && c.args[0] == "replay"
 
 	var quoted shell.Args
-	for _, arg := range c.words(target) {
+	for _, arg := range c.programAndArgs(target) {
 		switch {
 		case hasGlobs || isBlank(arg):
 			quoted = append(quoted, shell.Unquoted(arg))
@@ -149,20 +149,20 @@ func quoteAroundGaps(arg string) shell.Arg {
 	return quoted
 }
 
-// words returns the program name and arguments, including the connection options for Kafka's tools.
+// programAndArgs returns the program name and arguments, including the connection options for Kafka's tools.
 // It omits kstate's own connection flags, which finding.Action.CommandLine adds.
-func (c commandLine) words(target Target) []string {
+func (c commandLine) programAndArgs(target Target) []string {
 	zookeeper := cmp.Or(target.ZooKeeper, placeholder)
 	commandConfig := option("--command-config", target.CommandConfig)
 
 	switch c.program {
 	case kstateProgram:
-		return slices.Concat([]string{"kstate"}, c.args, c.broker.flags(target))
+		return slices.Concat([]string{"kstate"}, c.args, c.bootstrap.flags(target))
 	case configsByBroker:
 		return slices.Concat([]string{"kafka-configs.sh"}, c.args, commandConfig)
-	case consumerGroups:
+	case consumerGroupsProgram:
 		return slices.Concat([]string{"kafka-consumer-groups.sh"}, c.args, commandConfig)
-	case transactions:
+	case transactionsProgram:
 		// Ask for an admin's login. The user that kstate logs in as may not be allowed to see all
 		// transactions, and the tool would then miss the same ones.
 		if target.CommandConfig != "" {

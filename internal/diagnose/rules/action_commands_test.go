@@ -25,7 +25,7 @@ func FuzzAnArgumentStaysOneArgument(f *testing.F) {
 		want := []string{"kstate", "topics", "delete", "--topic", topic, "--properties", "my file"}
 
 		argv, _ := cmd.argv(to)
-		printed := finding.Action{Command: cmd.line(to)}.CommandLine(to.Flags).String()
+		printed := finding.Action{Command: cmd.shellArgs(to)}.CommandLine(to.Flags).String()
 
 		checkList(t, "argv", argv, want...)
 		checkList(t, "printed arguments", shelltest.Split(printed), want...)
@@ -46,9 +46,9 @@ func TestRequestUsesALoginThatCanWork(t *testing.T) {
 	}
 	for _, tt := range tests {
 		cancel := kstate("reassign --cancel --all")
-		cancel.broker = bootstrapServer{address, tt.isSecured}
+		cancel.bootstrap = bootstrapServer{address, tt.isSecured}
 
-		got := cancel.words(Target{CommandConfig: tt.commandConfig})
+		got := cancel.programAndArgs(Target{CommandConfig: tt.commandConfig})
 
 		checkList(t, tt.name, got[len(cancel.args)+1:], tt.want...)
 	}

@@ -14,7 +14,7 @@ import (
 // setting from the brokers' server.properties, so kstate doesn't always know whether it is on.
 
 // fewConfigEdits is how many topic configs the operator can change with little effort.
-const fewConfigEdits = FewLines
+const fewConfigEdits = ShortListLen
 
 // disableUnclean returns a plan that disables unclean election for the given topics.
 func (ab *actionBuilder) disableUnclean(topics []string) Plan {
@@ -32,7 +32,7 @@ func (ab *actionBuilder) disableUnclean(topics []string) Plan {
 // configRepairDisablesUnclean reports whether another plan already disables unclean election for the topic.
 // correctSettings does so when it repairs a config that stops brokers, if the topic has offline partitions.
 func (ab *actionBuilder) configRepairDisablesUnclean(topic string) bool {
-	configStopsBrokers := ab.fatalSettings(topic).certainty == engine.Certainly
+	configStopsBrokers := ab.fatalSettingsOf(topic).certainty == engine.Certainly
 	return configStopsBrokers && ab.view.Topic(topic).PartitionCounts[model.OfflinePartition] > 0
 }
 
@@ -68,7 +68,7 @@ func (ab *actionBuilder) disableUncleanWhereEnabled(topics []string) Plan {
 	check := planOf(action{
 		kind: DisableUnclean,
 		verb: finding.ActionLook,
-		words: fmt.Sprintf("make sure that %s is false on the brokers, "+
+		description: fmt.Sprintf("make sure that %s is false on the brokers, "+
 			"or the next steps can lose records (pass --properties so kstate can check)", model.UncleanSetting),
 		changes: assumedChanges,
 	})

@@ -20,10 +20,10 @@ func (ab *actionBuilder) electPreferred(tp model.TopicPartition) Plan {
 	return planOf(action{
 		kind:              ElectPreferred,
 		verb:              finding.ActionRun,
-		words:             "elect the preferred leader for " + tp.String(),
+		description:       "elect the preferred leader for " + tp.String(),
 		command:           kstate("elect run --strategy preferred", partitionOptions(tp)),
 		dashboardCommands: dashboardElection(model.PreferredStrategy, model.PartitionAsSubject(tp)),
-		changes:           []finding.Change{writeChange(znodeCreated, znode.PreferredReplicaElectionPath, request)},
+		changes:           []finding.Change{znodeWriteChange(znodeCreated, znode.PreferredReplicaElectionPath, request)},
 	})
 }
 
@@ -33,7 +33,7 @@ func (ab *actionBuilder) electAllPreferred() Plan {
 	return planOf(action{
 		kind:              ElectPreferred,
 		verb:              finding.ActionRun,
-		words:             "elect the preferred leaders",
+		description:       "elect the preferred leaders",
 		command:           kstate("elect run --strategy preferred --all"),
 		dashboardCommands: dashboardElection(model.PreferredStrategy, wholeCluster),
 		changes:           []finding.Change{{Do: "elect_all_preferred"}},
@@ -45,7 +45,7 @@ func (ab *actionBuilder) balanceLeaders() Plan {
 	return planOf(action{
 		kind:              BalanceLeaders,
 		verb:              finding.ActionRun,
-		words:             "balance the leaders (no data is copied)",
+		description:       "balance the leaders (no data is copied)",
 		command:           kstate("elect balance"),
 		dashboardCommands: []command.Command{command.MoveLeaders{Goal: command.BalanceLeaders}},
 		changes:           []finding.Change{{Do: "balance"}},
@@ -55,10 +55,10 @@ func (ab *actionBuilder) balanceLeaders() Plan {
 // balanceTopic is like balanceLeaders for a single topic. Its plan has no dashboard command and is not simulated.
 func balanceTopic(topic string) Plan {
 	return planOf(action{
-		kind:    BalanceLeaders,
-		verb:    finding.ActionRun,
-		words:   fmt.Sprintf("reorder the replicas of %s (no data is copied)", topic),
-		command: kstate("elect balance", option("--topic", topic)),
+		kind:        BalanceLeaders,
+		verb:        finding.ActionRun,
+		description: fmt.Sprintf("reorder the replicas of %s (no data is copied)", topic),
+		command:     kstate("elect balance", option("--topic", topic)),
 	})
 }
 

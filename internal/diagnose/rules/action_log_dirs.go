@@ -18,7 +18,7 @@ import (
 func repairDir(id int32, imperative string) Plan {
 	return planOf(action{
 		verb:              finding.ActionRepairDir,
-		words:             fmt.Sprintf("%s broker %d's failed log directory", imperative, id),
+		description:       fmt.Sprintf("%s broker %d's failed log directory", imperative, id),
 		brokers:           []int32{id},
 		dashboardCommands: []command.Command{command.RepairLogDirs{Broker: id}},
 	})
@@ -28,9 +28,9 @@ func repairDir(id int32, imperative string) Plan {
 // repairDir, it can't be simulated.
 func dropDir(id int32) Plan {
 	return planOf(action{
-		verb:    finding.ActionDropDir,
-		words:   fmt.Sprintf("remove the failed directory from broker %d's log.dirs", id),
-		brokers: []int32{id},
+		verb:        finding.ActionDropDir,
+		description: fmt.Sprintf("remove the failed directory from broker %d's log.dirs", id),
+		brokers:     []int32{id},
 	})
 }
 
@@ -53,23 +53,23 @@ func (ab *actionBuilder) removeLogs(partitions []model.TopicPartition) Plan {
 	description := text.Pluralf(len(hosts),
 		"on %s, stop the broker, remove %s from its log.dirs and start it again",
 		"on %s one at a time, stop the broker, remove %s from its log.dirs and start it again",
-		model.NameBrokers(hosts), folderNames(partitions))
+		model.NameBrokers(hosts), partitionDirNames(partitions))
 	return planOf(action{
-		kind:    RemoveLogs,
-		verb:    finding.ActionOther,
-		words:   description,
-		brokers: hosts,
-		changes: simulated,
+		kind:        RemoveLogs,
+		verb:        finding.ActionOther,
+		description: description,
+		brokers:     hosts,
+		changes:     simulated,
 	})
 }
 
-// folderNames lists the directories of the given partitions of a topic, as in "orders-0, orders-4", or
+// partitionDirNames lists the directories of the given partitions of a topic, as in "orders-0, orders-4", or
 // "orders-0 to orders-9" for a long run. It avoids wildcards, which could also match another topic's directories.
-func folderNames(partitions []model.TopicPartition) string {
+func partitionDirNames(partitions []model.TopicPartition) string {
 	first := partitions[0]
 	last := partitions[len(partitions)-1]
 
-	areMany := len(partitions) > FewLines
+	areMany := len(partitions) > ShortListLen
 	areConsecutive := int(last.Partition-first.Partition) == len(partitions)-1
 	if areMany && areConsecutive {
 		return fmt.Sprintf("%s to %s", first, last)

@@ -27,8 +27,8 @@ const (
 	// the same from outside.
 	connectionFaults = "the network connection, TLS, authentication or a missing ClusterAction ACL"
 
-	// slowness is the most common cause of follower lag. A slow follower may appear stalled between two checks.
-	slowness = "a slow link, disk or broker"
+	// slownessCauses is the most common cause of follower lag. A slow follower may appear stalled between two checks.
+	slownessCauses = "a slow link, disk or broker"
 )
 
 // findCause returns a plan that tells the operator to check a broker's log files for the given causes:
@@ -63,22 +63,22 @@ func readLogs(description string, files ...logFile) Plan {
 		globs = append(globs, string(file)+"*")
 	}
 	return planOf(action{
-		verb:      finding.ActionLook,
-		words:     description,
-		command:   kstate("replay", globs),
-		readsLogs: true,
+		verb:        finding.ActionLook,
+		description: description,
+		command:     kstate("replay", globs),
+		readsLogs:   true,
 	})
 }
 
-// SeeksCause reports whether the plan includes reading broker logs to find a symptom's cause. If
+// ReadsLogs reports whether the plan includes reading broker logs to find a symptom's cause. If
 // so, even a successful simulation doesn't prove that the plan is a fix.
-func (p Plan) SeeksCause() bool {
+func (p Plan) ReadsLogs() bool {
 	return slices.ContainsFunc(p.actions, func(a action) bool { return a.readsLogs })
 }
 
-// splitAfterLogs splits the plan into its leading log-reading actions and the rest. The rest keeps the
+// splitAfterLogReading splits the plan into its leading log-reading actions and the rest. The rest keeps the
 // plan's conditions and caveats.
-func (p Plan) splitAfterLogs() (logReading, rest Plan) {
+func (p Plan) splitAfterLogReading() (logReading, rest Plan) {
 	n := 0
 	for n < len(p.actions) && p.actions[n].readsLogs {
 		n++
@@ -89,9 +89,9 @@ func (p Plan) splitAfterLogs() (logReading, rest Plan) {
 	return Plan{actions: p.actions[:n]}, rest
 }
 
-// withoutLogs returns the plan without its log-reading actions. Use it for simulated
+// withoutLogReading returns the plan without its log-reading actions. Use it for simulated
 // brokers, which write no log files.
-func (p Plan) withoutLogs() Plan {
+func (p Plan) withoutLogReading() Plan {
 	p.actions = slices.DeleteFunc(slices.Clone(p.actions), func(a action) bool { return a.readsLogs })
 	return p
 }

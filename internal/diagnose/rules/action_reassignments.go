@@ -22,16 +22,16 @@ func (ab *actionBuilder) reassign(
 	var simulated finding.Change
 	if ab.reassignsByZnode(tp) {
 		request := znode.EncodeReassignPartitions([]znode.PartitionReassignment{{TopicPartition: tp, Replicas: target}})
-		simulated = writeChange(znodeCreated, znode.ReassignPartitionsPath, request)
+		simulated = znodeWriteChange(znodeCreated, znode.ReassignPartitionsPath, request)
 	} else {
-		shellCommand = ab.viaBrokers(shellCommand)
+		shellCommand = ab.asAdminRequest(shellCommand)
 		simulated = reassignRequest(tp, target)
 	}
 
 	return planOf(action{
 		kind:              kind,
 		verb:              finding.ActionRun,
-		words:             description,
+		description:       description,
 		command:           shellCommand,
 		dashboardCommands: []command.Command{command.Reassign{TopicPartition: tp, Target: target}},
 		changes:           []finding.Change{simulated},
@@ -41,7 +41,7 @@ func (ab *actionBuilder) reassign(
 // reassignsByZnode reports whether to reassign tp through /admin/reassign_partitions, rather than with the
 // admin request that Kafka 2.4 added.
 func (ab *actionBuilder) reassignsByZnode(tp model.TopicPartition) bool {
-	if ab.predates24() {
+	if ab.predatesKafka24() {
 		return true
 	}
 	// If the release is uncertain, replacing a running reassignment still uses the admin request.
@@ -51,7 +51,7 @@ func (ab *actionBuilder) reassignsByZnode(tp model.TopicPartition) bool {
 // mayPredate24 reports whether a plan should avoid the requests and tools that Kafka 2.4 added. That is so if
 // the brokers are known to be older than 2.4, or if they may be and are known to be older than 3.0.
 func (ab *actionBuilder) mayPredate24() bool {
-	if ab.predates24() {
+	if ab.predatesKafka24() {
 		return true
 	}
 	releases := ab.releases()
@@ -67,8 +67,8 @@ func (ab *actionBuilder) cancelReassignment(tp model.TopicPartition) Plan {
 	return planOf(action{
 		kind:              CancelMove,
 		verb:              finding.ActionRun,
-		words:             fmt.Sprintf("cancel the reassignment, leaving %s on %s", tp, model.NameBrokers(original)),
-		command:           ab.viaBrokers(kstate("reassign --cancel", partitionOptions(tp))),
+		description:       fmt.Sprintf("cancel the reassignment, leaving %s on %s", tp, model.NameBrokers(original)),
+		command:           ab.asAdminRequest(kstate("reassign --cancel", partitionOptions(tp))),
 		dashboardCommands: []command.Command{command.Reassign{TopicPartition: tp, Cancel: true}},
 		changes:           []finding.Change{reassignRequest(tp, nil)},
 	}).withLowerRank()

@@ -10,35 +10,35 @@ import (
 
 // The plans in this file refer the operator to another of kstate's commands.
 
-// seeWhy returns a plan that tells the operator to run "kstate why" on the subject. Its description is, for
+// referToWhy returns a plan that tells the operator to run "kstate why" on the subject. Its description is, for
 // example, "look at topic orders" or "look at the controller".
-func seeWhy(subject model.Subject) Plan {
+func referToWhy(subject model.Subject) Plan {
 	description := fmt.Sprintf("look at the %s", subject.Kind)
 	if name := subject.Name(); name != "" {
 		description = strings.TrimSpace(fmt.Sprintf("look at %s %s", subject.Kind, name))
 	}
 	return planOf(action{
-		verb:    finding.ActionLook,
-		words:   description,
-		command: kstate("why", finding.WhyArguments(subject).Values()),
+		verb:        finding.ActionLook,
+		description: description,
+		command:     kstate("why", finding.WhyArguments(subject).Values()),
 	})
 }
 
 // askBrokers returns a plan that tells the operator to run an audit that also queries the brokers.
 func askBrokers(description string) Plan {
 	return planOf(action{
-		verb:    finding.ActionLook,
-		words:   description,
-		command: kstate("audit --ask-brokers"),
+		verb:        finding.ActionLook,
+		description: description,
+		command:     kstate("audit --ask-brokers"),
 	})
 }
 
-// seeMigration returns a plan that tells the operator to check on the migration to KRaft.
-func seeMigration() Plan {
+// referToMigrateStatus returns a plan that tells the operator to check on the migration to KRaft.
+func referToMigrateStatus() Plan {
 	return planOf(action{
-		verb:    finding.ActionLook,
-		words:   "check the migration's progress and whether you can roll it back",
-		command: kstate("migrate status"),
+		verb:        finding.ActionLook,
+		description: "check the migration's progress and whether you can roll it back",
+		command:     kstate("migrate status"),
 	})
 }
 
@@ -46,9 +46,9 @@ func seeMigration() Plan {
 func migrateBack(description string, flags ...string) Plan {
 	return planOf(action{
 		// This is a manual task, not an ActionRun: the operator has to know what the KRaft controllers are doing.
-		verb:    finding.ActionOther,
-		words:   description,
-		command: kstate("migrate back", flags),
+		verb:        finding.ActionOther,
+		description: description,
+		command:     kstate("migrate back", flags),
 	})
 }
 

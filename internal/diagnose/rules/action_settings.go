@@ -23,32 +23,32 @@ func (ab *actionBuilder) configure(kind finding.RemedyKind, topic, key, value st
 	description := fmt.Sprintf("set %s=%s for %s", key, value, topic)
 	path := znode.TopicConfigPath(topic)
 	overrides := map[string]string{key: value}
-	data := ab.changedSettings(topic, nil, overrides)
+	data := ab.encodeChangedConfig(topic, nil, overrides)
 
 	// While all brokers are down, edit the config znode directly if possible.
 	allBrokersDown := len(ab.view.Live()) == 0
 	if allBrokersDown && ab.canEditConfigZnode(path) {
 		if _, unparsable := ab.znodes.ZnodeError(path); unparsable {
 			// Writing data would lose the topic's other settings. With nil, the operator supplies the value.
-			return ab.write(description, path, nil)
+			return ab.writeZnode(description, path, nil)
 		}
-		return ab.write(description, path, data)
+		return ab.writeZnode(description, path, data)
 	}
 
 	return planOf(action{
 		kind:              kind,
 		verb:              finding.ActionRun,
-		words:             description,
+		description:       description,
 		command:           ab.alterConfig(path, "--add-config", key+"="+value),
 		dashboardCommands: []command.Command{command.WriteZnode{Path: path, Data: data}},
-		changes:           []finding.Change{ab.upsertChange(path, data)},
+		changes:           []finding.Change{ab.znodeUpsertChange(path, data)},
 	}).withCaveat(ab.configToolCaveat(path))
 }
 
 // canEditConfigZnode reports whether the cluster keeps its configs in ZooKeeper, and kstate knows what is at
 // path. It doesn't know that if its input is the pasted output of a tool such as kafka-topics.sh.
 func (ab *actionBuilder) canEditConfigZnode(path string) bool {
-	lookupSucceeded := ab.lookup(path).Err == ""
+	lookupSucceeded := ab.lookupZnode(path).Err == ""
 	return lookupSucceeded && !ab.isPastedOutput() && !ab.view.KRaft
 }
 
@@ -59,21 +59,21 @@ func (ab *actionBuilder) configureAll(kind finding.RemedyKind, topics []string, 
 	for _, topic := range topics {
 		steps = append(steps, ab.configure(kind, topic, key, value))
 	}
-	return series(steps, "set %s=%s for %d topics: %s", key, value, len(topics), text.FirstOf(topics, FewLines, ", "))
+	return series(steps, "set %s=%s for %d topics: %s", key, value, len(topics), text.FirstOf(topics, ShortListLen, ", "))
 }
 
 // unconfigure returns a plan that removes keys from a topic's config. Every key must be set on the
 // topic, or kafka-configs.sh will fail.
 func (ab *actionBuilder) unconfigure(kind finding.RemedyKind, topic string, keys ...string) Plan {
 	path := znode.TopicConfigPath(topic)
-	data := ab.changedSettings(topic, keys, nil)
+	data := ab.encodeChangedConfig(topic, keys, nil)
 	return planOf(action{
 		kind:              kind,
 		verb:              finding.ActionRun,
-		words:             fmt.Sprintf("remove %s from %s", strings.Join(keys, " and "), topic),
+		description:       fmt.Sprintf("remove %s from %s", strings.Join(keys, " and "), topic),
 		command:           ab.alterConfig(path, "--delete-config", strings.Join(keys, ",")),
 		dashboardCommands: []command.Command{command.WriteZnode{Path: path, Data: data}},
-		changes:           []finding.Change{writeChange(znodeSet, path, data)},
+		changes:           []finding.Change{znodeWriteChange(znodeSet, path, data)},
 	}).withCaveat(ab.configToolCaveat(path))
 }
 
@@ -100,19 +100,19 @@ func (ab *actionBuilder) removeRateLimits(throttles []rateLimit, followers ...in
 			description = fmt.Sprintf("remove the %s throttle from all brokers", throttle.side)
 		}
 		step := planOf(action{
-			kind:    RemoveThrottle,
-			verb:    finding.ActionRun,
-			words:   description,
-			command: ab.alterConfig(throttle.path, "--delete-config", throttle.key()),
-			changes: changesOnBrokers(followers, replicasCatchUp),
+			kind:        RemoveThrottle,
+			verb:        finding.ActionRun,
+			description: description,
+			command:     ab.alterConfig(throttle.path, "--delete-config", throttle.configKey()),
+			changes:     changesOnBrokers(followers, replicasCatchUp),
 		}).withCaveat(ab.configToolCaveat(throttle.path))
 		steps = append(steps, step)
 	}
 	return sequence(steps...)
 }
 
-// changedSettings returns the new contents of a topic's config znode, without removedKeys and with overrides.
-func (ab *actionBuilder) changedSettings(topic string, removedKeys []string, overrides map[string]string) []byte {
+// encodeChangedConfig returns the new contents of a topic's config znode, without removedKeys and with overrides.
+func (ab *actionBuilder) encodeChangedConfig(topic string, removedKeys []string, overrides map[string]string) []byte {
 	settings := map[string]string{}
 	maps.Copy(settings, ab.topicSettings(topic))
 	for _, key := range removedKeys {
@@ -160,7 +160,7 @@ func (ab *actionBuilder) configToolCaveat(path string) string {
 func (ab *actionBuilder) configToolUsesZooKeeper(path string) bool {
 	// kstate knows only a range of possible releases. Has and Lacks report what holds for the whole range.
 	releases := ab.releases()
-	if ab.predates24() || releases.Lacks(model.IBP_2_5_IV0) {
+	if ab.predatesKafka24() || releases.Lacks(model.IBP_2_5_IV0) {
 		return true
 	}
 	if releases.Has(model.IBP_2_5_IV0) {

@@ -42,8 +42,8 @@ func (ab *actionBuilder) cancelDeletion(topics ...string) Plan {
 	}
 
 	recordsCaveat := ab.deletedLogsCaveat(begun)
-	plan := Plan{actions: []action{cancelDeletionAction(topics, changes)}, loses: emptied}.withCaveat(recordsCaveat)
-	if slices.ContainsFunc(topics, ab.cancelNeedsElection) {
+	plan := Plan{actions: []action{cancelDeletionAction(topics, changes)}, mayLoseRecords: emptied}.withCaveat(recordsCaveat)
+	if slices.ContainsFunc(topics, ab.cancellationNeedsElection) {
 		// "Them" are the brokers or replicas that recordsCaveat mentions.
 		return plan.withCaveat("any of them may be empty, so none will lead until you elect the one with the most records")
 	}
@@ -61,7 +61,7 @@ func cancelDeletionAction(topics []string, changes []finding.Change) action {
 	return action{
 		kind:              CancelDeletion,
 		verb:              finding.ActionRun,
-		words:             "cancel the deletion of " + strings.Join(topics, " and "),
+		description:       "cancel the deletion of " + strings.Join(topics, " and "),
 		command:           kstate("topics delete --cancel", topicFlags),
 		dashboardCommands: dashboardCommands,
 		changes:           changes,
@@ -90,7 +90,7 @@ func (ab *actionBuilder) restoreISRsAfterDeletion(
 		leadership := *partition.Leadership
 		leadership.ISR = outcome.ISR
 		data := znode.EncodePartitionState(leadership)
-		writes = append(writes, writeChange(znodeSet, znode.TopicPartitionStatePath(tp), data))
+		writes = append(writes, znodeWriteChange(znodeSet, znode.TopicPartitionStatePath(tp), data))
 	}
 	return writes, emptied
 }
@@ -109,9 +109,9 @@ func (ab *actionBuilder) deletedLogsCaveat(topics []string) string {
 	return "a deletion request was removed, perhaps after some of these replicas had deleted their logs"
 }
 
-// recreate returns a plan that deletes a topic through the normal deletion process and creates it
+// recreateTopic returns a plan that deletes a topic through the normal deletion process and creates it
 // again with the same assignment and config.
-func (ab *actionBuilder) recreate(topic string) Plan {
+func (ab *actionBuilder) recreateTopic(topic string) Plan {
 	assignment := znode.TopicAssignment{Version: 3} // the znode format since Kafka 2.8
 	for n, partition := range ab.view.Topic(topic).Partitions() {
 		assignment.Partitions = append(assignment.Partitions, znode.PartitionAssignment{
@@ -122,20 +122,20 @@ func (ab *actionBuilder) recreate(topic string) Plan {
 	settings := ab.topicSettings(topic)
 
 	deleteTopic := planOf(action{
-		kind:    RecreateTopic,
-		verb:    finding.ActionRun,
-		words:   "delete the topic " + topic,
-		command: kstate("topics delete", option("--topic", topic)),
-		changes: []finding.Change{{Do: znodeCreated, Path: znode.DeleteTopicPath(topic)}},
+		kind:        RecreateTopic,
+		verb:        finding.ActionRun,
+		description: "delete the topic " + topic,
+		command:     kstate("topics delete", option("--topic", topic)),
+		changes:     []finding.Change{{Do: znodeCreated, Path: znode.DeleteTopicPath(topic)}},
 	})
 	createTopic := planOf(action{
-		kind:    RecreateTopic,
-		verb:    finding.ActionRun,
-		words:   "recreate it",
-		command: createTopicCommand(topic, assignment, settings),
+		kind:        RecreateTopic,
+		verb:        finding.ActionRun,
+		description: "recreate it",
+		command:     createTopicCommand(topic, assignment, settings),
 		changes: []finding.Change{
-			writeChange(znodeCreated, znode.TopicConfigPath(topic), znode.EncodeConfig(settings)),
-			writeChange(znodeCreated, znode.TopicPath(topic), znode.EncodeTopic(assignment)),
+			znodeWriteChange(znodeCreated, znode.TopicConfigPath(topic), znode.EncodeConfig(settings)),
+			znodeWriteChange(znodeCreated, znode.TopicPath(topic), znode.EncodeTopic(assignment)),
 		},
 	})
 	return sequence(deleteTopic, createTopic)

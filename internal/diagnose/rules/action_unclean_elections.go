@@ -22,7 +22,7 @@ const wideElectionCaveat = "the election will also cover partitions that go offl
 // The command can then select a whole topic or the whole cluster instead of naming many partitions.
 func (ab *actionBuilder) electUnclean(partitions []model.TopicPartition, noOthersOffline bool) Plan {
 	risk := ab.markRecordsAtRisk(partitions)
-	warnings := sequence(risk, ab.suggestComparingLogs(risk.loses)).withCaveat(ab.shorterLogCaveat(partitions))
+	warnings := sequence(risk, ab.suggestComparingLogs(risk.mayLoseRecords)).withCaveat(ab.shorterLogCaveat(partitions))
 
 	if ab.mayPredate24() {
 		topics := topicsOf(partitions)
@@ -30,7 +30,7 @@ func (ab *actionBuilder) electUnclean(partitions []model.TopicPartition, noOther
 	}
 
 	byTopic := groupByTopic(partitions)
-	tooManyTopics := len(byTopic) > maxCommands
+	tooManyTopics := len(byTopic) > maxSeparateCommands
 	if tooManyTopics && noOthersOffline {
 		return sequence(warnings, ab.requestUnclean(partitions, []string{"--all"})).withCaveat(wideElectionCaveat)
 	}
@@ -49,7 +49,7 @@ func (ab *actionBuilder) electUnclean(partitions []model.TopicPartition, noOther
 // there are too many and the topic's name selects the same ones.
 func (ab *actionBuilder) requestUncleanInTopic(partitions []model.TopicPartition, noOthersOffline bool) Plan {
 	topic := ab.view.Topic(partitions[0].Topic)
-	if len(partitions) > maxCommands {
+	if len(partitions) > maxSeparateCommands {
 		coversAllOffline := noOthersOffline || len(partitions) == topic.PartitionCounts[model.OfflinePartition]
 		if coversAllOffline {
 			return ab.requestUnclean(partitions, option("--topic", topic.Name)).withCaveat(wideElectionCaveat)
@@ -63,7 +63,7 @@ func (ab *actionBuilder) requestUncleanInTopic(partitions []model.TopicPartition
 func (ab *actionBuilder) requestUnclean(partitions []model.TopicPartition, scopeFlags []string) Plan {
 	names := NamePartitions(partitions)
 	description := fmt.Sprintf("run an unclean election for %s", names)
-	if len(partitions) == 1 && ab.inSyncIsUp(partitions[0]) {
+	if len(partitions) == 1 && ab.hasOnlineCleanCandidate(partitions[0]) {
 		// Kafka picks an in-sync replica if one is online, so the election is unclean in name only.
 		description = fmt.Sprintf("elect a leader for %s only", partitions[0])
 	}
@@ -72,8 +72,8 @@ func (ab *actionBuilder) requestUnclean(partitions []model.TopicPartition, scope
 	plan := planOf(action{
 		kind:              ElectUnclean,
 		verb:              finding.ActionRun,
-		words:             description,
-		addition:          names, // a command with --all doesn't show which partitions may lose records
+		description:       description,
+		qualifier:         names, // a command with --all doesn't show which partitions may lose records
 		command:           shellCommand,
 		dashboardCommands: dashboardCommands,
 		changes:           []finding.Change{uncleanRequest(partitions...)},
@@ -89,7 +89,7 @@ func (ab *actionBuilder) requestUnclean(partitions []model.TopicPartition, scope
 func (ab *actionBuilder) uncleanElectionCommands(
 	partitions []model.TopicPartition, scopeFlags []string,
 ) (commandLine, []command.Command) {
-	elect := ab.viaBrokers(kstate("elect run --strategy unclean", scopeFlags))
+	elect := ab.asAdminRequest(kstate("elect run --strategy unclean", scopeFlags))
 	if len(partitions) != 1 {
 		return elect, nil
 	}
@@ -107,7 +107,7 @@ func (ab *actionBuilder) uncleanElectionCommands(
 // uncleanLeaderCommand returns the command that makes the given out-of-sync replica the leader of tp.
 func (ab *actionBuilder) uncleanLeaderCommand(tp model.TopicPartition, leader int32) commandLine {
 	leaderFlag := option("--leader", fmt.Sprint(leader))
-	return ab.viaBrokers(kstate("elect run --strategy unclean", leaderFlag, partitionOptions(tp)))
+	return ab.asAdminRequest(kstate("elect run --strategy unclean", leaderFlag, partitionOptions(tp)))
 }
 
 // dashboardUncleanLeader returns the dashboard's equivalent of uncleanLeaderCommand.
@@ -153,7 +153,7 @@ func (ab *actionBuilder) markRecordsAtRisk(partitions []model.TopicPartition) Pl
 	var atRisk []model.TopicPartition
 	var firstCaveat string
 	for _, tp := range partitions {
-		if ab.inSyncIsUp(tp) {
+		if ab.hasOnlineCleanCandidate(tp) {
 			continue
 		}
 		p := ab.view.Partition(tp)
@@ -167,7 +167,7 @@ func (ab *actionBuilder) markRecordsAtRisk(partitions []model.TopicPartition) Pl
 			firstCaveat = ab.unknownLogsCaveat(tp)
 		}
 	}
-	return Plan{loses: atRisk}.withCaveat(firstCaveat)
+	return Plan{mayLoseRecords: atRisk}.withCaveat(firstCaveat)
 }
 
 // suggestComparingLogs returns a step that suggests querying the brokers to find the longest log
@@ -181,7 +181,7 @@ func (ab *actionBuilder) suggestComparingLogs(partitions []model.TopicPartition)
 	}
 	return planOf(action{
 		verb:        finding.ActionLook,
-		words:       "if you can, rerun with --ask-brokers and follow the steps shown to elect the replica with the longest log",
+		description: "if you can, rerun with --ask-brokers and follow the steps shown to elect the replica with the longest log",
 		preparatory: true,
 	})
 }

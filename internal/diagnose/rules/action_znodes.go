@@ -33,37 +33,37 @@ const (
 	maxArgumentBytes = 130_000
 )
 
-// write returns a plan that writes data to the znode at path. If data is nil, the operator must
+// writeZnode returns a plan that writes data to the znode at path. If data is nil, the operator must
 // supply the value.
-func (ab *actionBuilder) write(description, path string, data []byte) Plan {
+func (ab *actionBuilder) writeZnode(description, path string, data []byte) Plan {
 	edit := znodeEditAction(description, path)
 	if data == nil {
 		return ab.writeBlankValue(edit)
 	}
 
 	edit.dashboardCommands = []command.Command{command.WriteZnode{Path: path, Data: data}}
-	edit.changes = []finding.Change{ab.upsertChange(path, data)}
+	edit.changes = []finding.Change{ab.znodeUpsertChange(path, data)}
 	if len(data) > maxArgumentBytes {
 		return ab.writeBlankValue(edit)
 	}
 	return ab.createOrSetZnode(edit, string(data))
 }
 
-// writeWithGaps returns a plan that writes a value of which the operator must fill in parts. The
+// writeZnodeTemplate returns a plan that writes a value of which the operator must fill in parts. The
 // command shows template, which has placeholders for those parts. Simulations write simulatedData instead.
-func (ab *actionBuilder) writeWithGaps(description, path, template string, simulatedData []byte) Plan {
+func (ab *actionBuilder) writeZnodeTemplate(description, path, template string, simulatedData []byte) Plan {
 	edit := znodeEditAction(description, path)
 	if len(template) > maxArgumentBytes {
 		return ab.writeBlankValue(edit)
 	}
 
-	edit.changes = []finding.Change{ab.upsertChange(path, simulatedData)}
+	edit.changes = []finding.Change{ab.znodeUpsertChange(path, simulatedData)}
 	return ab.createOrSetZnode(edit, template)
 }
 
 // znodeEditAction returns an action that edits the znode at path. The caller must add the command.
 func znodeEditAction(description, path string) action {
-	return action{kind: EditZnode, verb: finding.ActionRun, words: description, path: path}
+	return action{kind: EditZnode, verb: finding.ActionRun, description: description, path: path}
 }
 
 // writeBlankValue returns a plan for edit whose command has a placeholder instead of the znode's value.
@@ -97,7 +97,7 @@ func (ab *actionBuilder) znodeFormatHint(path string) string {
 // znode exists, the plan saves the old value first.
 func (ab *actionBuilder) createOrSetZnode(edit action, value string) Plan {
 	var plan Plan
-	if ab.lookup(edit.path).Exists {
+	if ab.lookupZnode(edit.path).Exists {
 		edit.command = ab.versionedCommand("set", edit.path, value)
 		plan = sequence(saveZnodeValue(edit.path), planOf(edit)).withCaveat(ab.versionCheckCaveat())
 	} else {
@@ -106,26 +106,26 @@ func (ab *actionBuilder) createOrSetZnode(edit action, value string) Plan {
 	}
 
 	if len(value) > maxShownBytes {
-		return plan.asOneStep(edit.words)
+		return plan.asOneStep(edit.description)
 	}
 	return plan
 }
 
-// createParent returns a preparatory step that creates an empty znode, to hold one that follows.
-func createParent(path string) Plan {
+// createParentZnode returns a preparatory step that creates an empty znode, to hold one that follows.
+func createParentZnode(path string) Plan {
 	return planOf(action{
 		kind:        EditZnode,
 		verb:        finding.ActionRun,
-		words:       "create " + path,
+		description: "create " + path,
 		command:     commandLine{program: zookeeperShell, args: []string{"create", path, ""}},
 		preparatory: true,
 	})
 }
 
-// rewrite returns a plan that edits a topic's znode. It calls modify on each existing
+// rewriteAssignment returns a plan that edits a topic's znode. It calls modify on each existing
 // partition's assignment, then appends the added partitions. It preserves the znode's format version
 // and any fields added by other Kafka distributions.
-func (ab *actionBuilder) rewrite(
+func (ab *actionBuilder) rewriteAssignment(
 	description, topic string,
 	modify func(partition int32, a *model.ReplicaAssignment),
 	added ...znode.PartitionAssignment,
@@ -133,7 +133,7 @@ func (ab *actionBuilder) rewrite(
 	path := znode.TopicPath(topic)
 	fields, ok := ab.znodeJSONFields(path)
 	if !ok {
-		return ab.write(description, path, nil) // the operator has to supply the whole value
+		return ab.writeZnode(description, path, nil) // the operator has to supply the whole value
 	}
 
 	var assignment znode.TopicAssignment
@@ -154,7 +154,7 @@ func (ab *actionBuilder) rewrite(
 	}
 
 	data, _ := json.Marshal(fields) // every value came from valid JSON
-	return ab.write(description, path, data)
+	return ab.writeZnode(description, path, data)
 }
 
 // znodeJSONFields returns the top-level fields of the JSON in the znode at path. It returns false if
@@ -167,12 +167,12 @@ func (ab *actionBuilder) znodeJSONFields(path string) (fields map[string]json.Ra
 	return fields, err == nil
 }
 
-// remove returns a plan that deletes the given znodes and all their descendants. It saves each
+// deleteZnodes returns a plan that deletes the given znodes and all their descendants. It saves each
 // given znode's old value first.
-func (ab *actionBuilder) remove(paths ...string) Plan {
+func (ab *actionBuilder) deleteZnodes(paths ...string) Plan {
 	var plans []Plan
 	for _, path := range paths {
-		subtree := ab.subtree(path)
+		subtree := ab.subtreePaths(path)
 		hasChildren := len(subtree) > 1
 
 		// A partition's znode is empty. The value worth saving is in its child, the state znode.
@@ -196,9 +196,9 @@ func (ab *actionBuilder) remove(paths ...string) Plan {
 	return sequence(plans...)
 }
 
-// subtree returns the paths of a znode and all its descendants, parents first. Without a snapshot,
+// subtreePaths returns the paths of a znode and all its descendants, parents first. Without a snapshot,
 // it returns only path.
-func (ab *actionBuilder) subtree(path string) (paths []string) {
+func (ab *actionBuilder) subtreePaths(path string) (paths []string) {
 	if ab.facts.Snapshot == nil {
 		return []string{path}
 	}
@@ -208,15 +208,15 @@ func (ab *actionBuilder) subtree(path string) (paths []string) {
 	return paths
 }
 
-// writeChange returns a simulated change that writes data to a znode. The verb is znodeCreated or znodeSet.
-func writeChange(verb, path string, data []byte) finding.Change {
+// znodeWriteChange returns a simulated change that writes data to a znode. The verb is znodeCreated or znodeSet.
+func znodeWriteChange(verb, path string, data []byte) finding.Change {
 	return finding.Change{Do: verb, Path: path, Data: new(string(data))}
 }
 
-// upsertChange returns a simulated change that writes data to the znode at path, creating the znode if necessary.
-func (ab *actionBuilder) upsertChange(path string, data []byte) finding.Change {
-	if ab.lookup(path).Exists {
-		return writeChange(znodeSet, path, data)
+// znodeUpsertChange returns a simulated change that writes data to the znode at path, creating the znode if necessary.
+func (ab *actionBuilder) znodeUpsertChange(path string, data []byte) finding.Change {
+	if ab.lookupZnode(path).Exists {
+		return znodeWriteChange(znodeSet, path, data)
 	}
-	return writeChange(znodeCreated, path, data)
+	return znodeWriteChange(znodeCreated, path, data)
 }

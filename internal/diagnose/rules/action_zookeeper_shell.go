@@ -18,7 +18,7 @@ import (
 func saveZnodeValue(path string) Plan {
 	return planOf(action{
 		verb:        finding.ActionLook,
-		words:       "save the old value",
+		description: "save the old value",
 		command:     commandLine{program: zookeeperShell, args: []string{"get", path}},
 		preparatory: true,
 	})
@@ -34,7 +34,7 @@ func saveZnodeValue(path string) Plan {
 // but still exits with status 0.
 func (ab *actionBuilder) versionedCommand(verb, path string, data ...string) commandLine {
 	args := append([]string{verb, path}, data...)
-	switch version := ab.lookup(path).Version; {
+	switch version := ab.lookupZnode(path).Version; {
 	case version == nil:
 		// The znode's version is unknown, so there is nothing to check.
 	case ab.releases().Has(model.IBP_2_4_IV0):
@@ -48,7 +48,7 @@ func (ab *actionBuilder) versionedCommand(verb, path string, data ...string) com
 // versionCheckCaveat returns a warning that the shell may skip the version check in a command built by
 // versionedCommand. It returns "" if the Kafka release is known well enough to choose the right syntax.
 func (ab *actionBuilder) versionCheckCaveat() string {
-	if ab.releases().Has(model.IBP_2_4_IV0) || ab.predates24() {
+	if ab.releases().Has(model.IBP_2_4_IV0) || ab.predatesKafka24() {
 		return ""
 	}
 	return "in Kafka 2.4 and later, zookeeper-shell.sh checks the trailing version only if you pass it with -v"

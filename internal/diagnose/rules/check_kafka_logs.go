@@ -5,9 +5,9 @@ import (
 	"kstate/model/frame"
 )
 
-// OfTransitions returns the problems in a frame (the cluster at one moment) that was reconstructed from
+// ProblemsInLogs returns the problems in a frame (the cluster at one moment) that was reconstructed from
 // Kafka's log files. The logs mention only what changed, so the result may be incomplete.
-func OfTransitions(fromLogs *frame.Frame) *finding.Attention {
+func ProblemsInLogs(fromLogs *frame.Frame) *finding.Attention {
 	pass := &checkPass{knownCluster: &knownCluster{input: input{view: fromLogs.View}}}
 	for i := range all {
 		if rule := &all[i]; rule.CheckLogs != nil {

@@ -20,7 +20,7 @@ func (pass *checkPass) applyTaskStatus(f *finding.Finding) {
 	taskID, inProgressText := pass.taskOf(f)
 	severityDependsOnAge := inProgressText != ""
 
-	switch pass.statusOf(taskID) {
+	switch pass.taskStatus(taskID) {
 	case state.InProgress:
 		if severityDependsOnAge {
 			markFindingInProgress(f, inProgressText)
@@ -33,7 +33,7 @@ func (pass *checkPass) applyTaskStatus(f *finding.Finding) {
 		}
 
 	case state.Stuck, state.Neglected:
-		if rootCause := pass.idleControllerRoot(); rootCause != "" {
+		if rootCause := pass.idleControllerRootCause(); rootCause != "" {
 			f.Because = rootCause
 		}
 	}

@@ -81,11 +81,11 @@ func (pass *checkPass) lastWritten(paths []string) (unixMillis int64) {
 	return unixMillis
 }
 
-// sinceItsZnode is a Rule.DatedBy for findings that depend only on the znode at f.Path.
-func sinceItsZnode(_ *knownCluster, f *finding.Finding) []string { return []string{f.Path} }
+// datedByZnode is a Rule.DatedBy for findings that depend only on the znode at f.Path.
+func datedByZnode(_ *knownCluster, f *finding.Finding) []string { return []string{f.Path} }
 
-// sinceItsState is a Rule.DatedBy for findings that depend only on a partition's state and assignment.
-func sinceItsState(_ *knownCluster, f *finding.Finding) []string {
+// datedByPartitionState is a Rule.DatedBy for findings that depend only on a partition's state and assignment.
+func datedByPartitionState(_ *knownCluster, f *finding.Finding) []string {
 	tp := partitionOf(f)
 	return []string{znode.TopicPartitionStatePath(tp), znode.TopicPath(tp.Topic)}
 }

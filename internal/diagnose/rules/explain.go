@@ -71,14 +71,14 @@ func (c *Checker) ExplainWith(
 	e.Problems = Join(e.Problems, About(dashboardOnly, s))
 	sortBySeverity(e.Problems)
 
-	if intro == noSuchSubject {
+	if intro == noOpening {
 		if len(e.Problems) == 0 {
 			return nil, &UnknownError{Subject: s, Near: c.similarNames(s)}
 		}
 		// The subject doesn't exist, but findings show that it has left traces or is referred to.
 		// The sentence will continue with "but" and the first cause.
 		e.State = notKnown
-		intro = unwell("There is no %s %s", s.Kind, text.Printable(s.Name())).linkedBy(but)
+		intro = unhealthyOpening("There is no %s %s", s.Kind, text.Printable(s.Name())).linkedBy(but)
 	}
 
 	e.addRemainingCauses()
@@ -86,7 +86,7 @@ func (c *Checker) ExplainWith(
 	if e.waitsForStuckController() {
 		intro.healthy = state.No
 	}
-	e.warnOfLastController()
+	e.warnIfNoControllerCanStart()
 
 	missing := checkFacts(e.known.Unread(), s, factsNeededFor(s.Kind))
 	e.conclude(intro, effects, missing)
@@ -107,15 +107,15 @@ func (c *Checker) newExplanationBuilder(s model.Subject) *explanationBuilder {
 }
 
 // explainState examines the subject's current state and adds the resulting facts and causes to the
-// explanation. It returns the explanation's opening, or noSuchSubject.
+// explanation. It returns the explanation's opening, or noOpening.
 func (e *explanationBuilder) explainState() opening {
 	s := e.Subject
 	if e.isPastedOutput() {
 		// The output of a tool such as kafka-topics.sh shows so little that it has explanations of its own.
-		return e.ofPaste()
+		return e.explainFromPaste()
 	}
 	if s.Kind == model.ControllerSubject {
-		return e.controller()
+		return e.explainController()
 	}
 	if o, ok := e.explainUnusualState(); ok {
 		return o
@@ -124,15 +124,15 @@ func (e *explanationBuilder) explainState() opening {
 	tp := model.TP(s.Topic, s.Partition)
 	switch s.Kind {
 	case model.TopicSubject:
-		return e.topic(s.Topic)
+		return e.explainTopic(s.Topic)
 	case model.PartitionSubject:
-		return e.partition(tp)
+		return e.explainPartition(tp)
 	case model.ReplicaSubject:
-		return e.replica(model.Replica{TopicPartition: tp, Broker: s.Broker})
+		return e.explainReplica(model.Replica{TopicPartition: tp, Broker: s.Broker})
 	case model.BrokerSubject:
 		return e.explainBroker(s.Broker)
 	default:
-		return e.leadership()
+		return e.explainLeadership()
 	}
 }
 
@@ -148,18 +148,18 @@ func (e *explanationBuilder) explainUnusualState() (opening, bool) {
 	if e.Memory && !e.controllerStatus().Self {
 		e.State = notKnown
 		e.Causes = e.inactiveControllerCauses()
-		return undecided("%s", capitalizeFirst(e.Causes[0].Text)), true
+		return undecidedOpening("%s", capitalizeFirst(e.Causes[0].Text)), true
 	}
 
-	// A KRaft controller has taken over. Here and below, noSuchSubject means that the case doesn't apply.
-	if o := e.underKRaft(); o != noSuchSubject {
+	// A KRaft controller has taken over. Here and below, noOpening means that the case doesn't apply.
+	if o := e.explainUnderKRaft(); o != noOpening {
 		e.Facts = append(e.Facts, e.controllerEvidence())
 		return o, true
 	}
 
 	// The subject is still being created, or kept changing while kstate read it.
-	o := e.explainInFlux()
-	return o, o != noSuchSubject
+	o := e.explainTransientState()
+	return o, o != noOpening
 }
 
 // unreadOpening returns an opening statement that says the subject's state is unknown because required
@@ -173,14 +173,14 @@ func (e *explanationBuilder) unreadOpening(missing *state.MissingFacts) opening 
 	}
 
 	subject := strings.TrimSpace(e.Kind + " " + text.Printable(e.Name))
-	return undecided("The state of %s is unknown: %s", subject, missing.Why())
+	return undecidedOpening("The state of %s is unknown: %s", subject, missing.Why())
 }
 
 // addRemainingCauses adds the causes and remedies that the subject's state alone didn't reveal.
 func (e *explanationBuilder) addRemainingCauses() {
 	// Turn the findings into causes, except for leadership, whose table already shows them.
 	if e.Subject.Kind != model.LeadershipSubject {
-		e.addCauses()
+		e.addFindingCauses()
 	}
 
 	// Mention a topic's uneven leaders only if there is nothing more urgent to say.
@@ -194,10 +194,10 @@ func (e *explanationBuilder) addRemainingCauses() {
 	}
 
 	// A broker that seems to be down may be slow to start, or may have restarted under a new ID.
-	e.addStartCheck()
+	e.addSlowStartRemedy()
 	e.addChangedIDCauses()
 
-	e.addStuckController()
+	e.addStuckControllerCause()
 }
 
 // factsNeededFor returns the facts that must be known before a subject of the given kind can be declared healthy.

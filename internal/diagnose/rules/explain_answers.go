@@ -63,7 +63,7 @@ func (e *explanationBuilder) addReplicaAnswers(r model.Replica) answerEffects {
 	}
 	e.addLogFacts(tp, r.Broker, p.Leader())
 
-	isLagging := slices.Contains(e.catchingUp(tp, p), r.Broker)
+	isLagging := slices.Contains(e.laggingReplicas(tp, p), r.Broker)
 	if !isLagging {
 		return e.addBrokerFault(r.Broker)
 	}
@@ -74,7 +74,7 @@ func (e *explanationBuilder) addReplicaAnswers(r model.Replica) answerEffects {
 		e.Causes = append(e.Causes, cause)
 		return answerEffects{}
 	}
-	if progress := e.Progress(tp, []int32{r.Broker}); progress != nil {
+	if progress := e.ReplicationProgress(tp, []int32{r.Broker}); progress != nil {
 		return answerEffects{remark: fmt.Sprintf(" (%s)", progress)}
 	}
 	return answerEffects{}
@@ -141,7 +141,7 @@ func (e *explanationBuilder) brokerFaultCause(id int32) (cause finding.Cause, fa
 	// brokerFault names a kind only if the broker has such a finding, so the search succeeds.
 	findings := e.FindingsOf(kind)
 	i := slices.IndexFunc(findings, func(f finding.Finding) bool { return *f.Broker == id })
-	return e.causeOf(&findings[i]), true
+	return e.causeFromFinding(&findings[i]), true
 }
 
 // addUnknownUnlessAsked records a question that only the brokers could answer as unknown, if they weren't

@@ -15,19 +15,19 @@ import (
 // returns the new opening. It returns the zero opening if there is no contradiction.
 func (e *explanationBuilder) reconcileAvailability(tp model.TopicPartition) opening {
 	switch {
-	case e.servedAsBefore(tp):
-		e.Availability = available
-		return unwell("The brokers are serving %s, but have not heard of its latest state", tp)
+	case e.isServedFromOlderState(tp):
+		e.Availability = partitionAvailable
+		return unhealthyOpening("The brokers are serving %s, but have not heard of its latest state", tp)
 
-	case e.servedAnyway(tp):
-		e.Availability = available
-		return unwell("The brokers are serving %s, but its state in ZooKeeper is out of date", tp)
+	case e.isServedDespiteZnode(tp):
+		e.Availability = partitionAvailable
+		return unhealthyOpening("The brokers are serving %s, but its state in ZooKeeper is out of date", tp)
 
 	case e.znodes.MayBeServedWithoutZooKeeper(tp):
 		e.Availability = notKnown
 		return servedWithoutZooKeeper(tp.String())
 
-	case e.Availability == available:
+	case e.Availability == partitionAvailable:
 		return e.reconcileLeader(tp)
 	}
 	return opening{}
@@ -58,9 +58,9 @@ func (e *explanationBuilder) reconcileLeader(tp model.TopicPartition) opening {
 		// A firewall may block kstate and still let the leader's clients through.
 		e.Availability = notKnown
 	} else {
-		e.Availability = unavailable
+		e.Availability = partitionUnavailable
 	}
-	return unwell("%s has a leader in ZooKeeper, but %s", tp, e.Causes[0].Text)
+	return unhealthyOpening("%s has a leader in ZooKeeper, but %s", tp, e.Causes[0].Text)
 }
 
 // moveCauseToFront makes e.Causes[i] the first cause, and keeps the order of the others.
@@ -73,7 +73,7 @@ func (e *explanationBuilder) moveCauseToFront(i int) {
 // servedWithoutZooKeeper returns the opening for a partition or a topic that is offline only
 // according to the znodes.
 func servedWithoutZooKeeper(name string) opening {
-	return unwell("No broker is registered in ZooKeeper, but the brokers may still be serving %s", name)
+	return unhealthyOpening("No broker is registered in ZooKeeper, but the brokers may still be serving %s", name)
 }
 
 // addUnregisteredLeaderCause adds a cause if a zombie, a broker that is running but not registered, acts as
@@ -82,6 +82,6 @@ func (e *explanationBuilder) addUnregisteredLeaderCause(tp model.TopicPartition)
 	zombies := e.FindingsOf(ZombieBroker)
 	leadsPartition := func(f finding.Finding) bool { return slices.Contains(f.Partitions, tp.String()) }
 	if i := slices.IndexFunc(zombies, leadsPartition); i >= 0 {
-		e.Causes = append(e.Causes, e.causeOf(&zombies[i]))
+		e.Causes = append(e.Causes, e.causeFromFinding(&zombies[i]))
 	}
 }

@@ -71,14 +71,14 @@ func (e *explanationBuilder) addRemainingLogFacts(id int32, topic string) {
 	}
 }
 
-// largestTopics lists the first few topics that use the most space in a broker's log directory, each with
+// describeLargestTopics lists the first few topics that use the most space in a broker's log directory, each with
 // its size. It returns "none" if the directory has no logs. The broker must have answered.
-func (e *explanationBuilder) largestTopics(id int32, dir string) string {
+func (e *explanationBuilder) describeLargestTopics(id int32, dir string) string {
 	answer := e.answer(id)
 	bytesByTopic := map[string]int64{}
 	for topic, logs := range answer.Logs {
 		for _, log := range logs {
-			if dirOf(answer, log) == dir {
+			if logDirPath(answer, log) == dir {
 				bytesByTopic[topic] += log.Bytes
 			}
 		}
@@ -95,7 +95,7 @@ func (e *explanationBuilder) largestTopics(id int32, dir string) string {
 	for _, topic := range topics {
 		entries = append(entries, topic+" "+text.ByteSize(bytesByTopic[topic]))
 	}
-	return text.FirstOf(entries, FewLines, ", ")
+	return text.FirstOf(entries, ShortListLen, ", ")
 }
 
 // registeredSince returns a phrase such as " since 2024-05-01 12:00:00 (5m3s ago)" to follow the word

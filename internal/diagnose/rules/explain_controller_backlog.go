@@ -18,7 +18,7 @@ const workPending = "work-pending"
 
 // addOverdueTaskCause adds a cause for the first task that has waited too long, if there is one.
 func (e *explanationBuilder) addOverdueTaskCause() {
-	overdue := e.tasks(state.Overdue)
+	overdue := e.tasksWithStatus(state.Overdue)
 	if len(overdue) == 0 {
 		return
 	}
@@ -31,7 +31,7 @@ func (e *explanationBuilder) addOverdueTaskCause() {
 	} else {
 		// A task prints as a phrase such as "elected leaders for orders".
 		cause.Text = fmt.Sprintf("it has not %s, which is overdue: %s", task, e.whyOverdue(task))
-		cause.Remedies = e.hints(e.moveUnlessBehind())
+		cause.Remedies = e.hints(e.moveControllerUnlessBehind())
 	}
 	e.Causes = append(e.Causes, cause)
 }
@@ -39,7 +39,7 @@ func (e *explanationBuilder) addOverdueTaskCause() {
 // addLeftoverRequestCause adds a cause for the first request in ZooKeeper that concerns something that is
 // gone, if there is one.
 func (e *explanationBuilder) addLeftoverRequestCause() {
-	leftovers := e.tasks(state.LeftOver)
+	leftovers := e.tasksWithStatus(state.LeftOver)
 	if len(leftovers) == 0 {
 		return
 	}
@@ -50,7 +50,7 @@ func (e *explanationBuilder) addLeftoverRequestCause() {
 		Text: fmt.Sprintf("an old request for %s was left behind and won't go away on its own",
 			text.Printable(task.Topic)),
 		Evidence: []finding.Evidence{e.znodeEvidence(task.Path())},
-		Remedies: seeTopic(task.Topic),
+		Remedies: seeTopicHint(task.Topic),
 	})
 }
 
@@ -59,16 +59,16 @@ func (e *explanationBuilder) addLeftoverRequestCause() {
 //
 //	it has not deleted orders yet, and kstate can't tell how long that has been pending
 func (e *explanationBuilder) addTasksOfUnknownAgeCause() {
-	tasks := e.tasks(state.AgeUnknown)
+	tasks := e.tasksWithStatus(state.AgeUnknown)
 	if len(tasks) == 0 {
 		return
 	}
-	if e.controllerTrouble() != "" {
+	if e.controllerProblem() != "" {
 		return // a finding already says what is wrong with the controller
 	}
 
 	var evidence []finding.Evidence
-	for _, task := range tasks[:min(len(tasks), FewLines)] {
+	for _, task := range tasks[:min(len(tasks), ShortListLen)] {
 		evidence = append(evidence, e.znodeEvidence(task.Path()))
 	}
 
@@ -76,10 +76,10 @@ func (e *explanationBuilder) addTasksOfUnknownAgeCause() {
 	switch {
 	case tasks[0].Kind == state.CreateTopic:
 		// Moving the controller might only hide what is wrong with the topic.
-		remedies = seeTopic(tasks[0].Topic)
-	case e.hasSuccessor() && e.harmByController() == nil:
+		remedies = seeTopicHint(tasks[0].Topic)
+	case e.newControllerCanStart() && e.worsenedByFailover() == nil:
 		// A new controller could start, and wouldn't make another problem worse.
-		remedies = e.hints(ifItLasts(moveController()))
+		remedies = e.hints(ifLastedTwoMinutes(moveController()))
 	}
 
 	e.Causes = append(e.Causes, finding.Cause{
@@ -94,7 +94,7 @@ func (e *explanationBuilder) addTasksOfUnknownAgeCause() {
 // leader for no known reason. The fault may be the replica's, which could have lost its log.
 func (e *explanationBuilder) addMissingElectionCause() {
 	var leaderless []model.TopicPartition
-	for _, task := range e.tasks(state.Unexplained) {
+	for _, task := range e.tasksWithStatus(state.Unexplained) {
 		leaderless = append(leaderless, task.Leaderless...)
 	}
 	if len(leaderless) == 0 {
@@ -107,6 +107,6 @@ func (e *explanationBuilder) addMissingElectionCause() {
 		Text: fmt.Sprintf("it may have stopped working: it has not elected a leader for %s, although an in-sync replica is up",
 			text.FirstOf(leaderless, maxItemsShown, ", ")),
 		Evidence: e.stateEvidenceOfFirstFew(leaderless),
-		Remedies: seePartition(leaderless[0]),
+		Remedies: seePartitionHint(leaderless[0]),
 	})
 }

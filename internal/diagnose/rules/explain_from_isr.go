@@ -24,21 +24,21 @@ func (e *explanationBuilder) explainPartitionFromISR(tp model.TopicPartition, p 
 	online := p.State == model.OnlinePartition
 	if e.leadersMayBeOutdated() {
 		if online {
-			return undecided("%s seems to be online: its last leader, broker %d, is up. But %s",
+			return undecidedOpening("%s seems to be online: its last leader, broker %d, is up. But %s",
 				tp, p.Leader(), e.znodes.Outdated())
 		}
 		e.Availability = notKnown
 		e.Leadership = notKnown
-		return undecided("Cannot tell whether %s is online: %s", tp, e.znodes.Outdated())
+		return undecidedOpening("Cannot tell whether %s is online: %s", tp, e.znodes.Outdated())
 	}
 	if online {
-		return well("%s is online, led by broker %d", tp, p.Leader())
+		return healthyOpening("%s is online, led by broker %d", tp, p.Leader())
 	}
 
 	cause := e.leaderlessCause(tp, p)
 	e.Causes = append(e.Causes, cause)
 	e.Why = e.offlineKeywords(tp)
-	return unwell("%s is offline: %s", tp, cause.Text)
+	return unhealthyOpening("%s is offline: %s", tp, cause.Text)
 }
 
 // explainReplicaFromISR explains whether the replica of tp on broker id is online and in sync.
@@ -50,22 +50,22 @@ func (e *explanationBuilder) explainReplicaFromISR(tp model.TopicPartition, p *m
 	e.Facts = append(e.Facts, e.stateEvidence(tp), e.assignmentEvidence(tp, p))
 
 	if e.leadersMayBeOutdated() {
-		return undecided("Cannot tell what state the %s replica on broker %d is in: %s", tp, id, e.znodes.Outdated())
+		return undecidedOpening("Cannot tell what state the %s replica on broker %d is in: %s", tp, id, e.znodes.Outdated())
 	}
 	if p.State != model.OnlinePartition {
 		cause := e.leaderlessCause(tp, p)
-		cause.Remedies = seePartition(tp)
+		cause.Remedies = seePartitionHint(tp)
 		e.Causes = append(e.Causes, cause)
-		return unwell("The %s replica on broker %d cannot be used: %s", tp, id, cause.Text)
+		return unhealthyOpening("The %s replica on broker %d cannot be used: %s", tp, id, cause.Text)
 	}
 
 	switch {
 	case p.Leader() == id:
-		return well("The %s replica on broker %d is online and is the leader", tp, id)
+		return healthyOpening("The %s replica on broker %d is online and is the leader", tp, id)
 	case slices.Contains(p.Leadership.ISR, id):
-		return well("The %s replica on broker %d is online and in sync", tp, id)
+		return healthyOpening("The %s replica on broker %d is online and in sync", tp, id)
 	case p.IsObserver(id):
-		return well("The %s replica on broker %d is an observer and doesn't need to be in sync", tp, id)
+		return healthyOpening("The %s replica on broker %d is an observer and doesn't need to be in sync", tp, id)
 	}
 
 	cause := finding.Cause{
@@ -76,11 +76,11 @@ func (e *explanationBuilder) explainReplicaFromISR(tp model.TopicPartition, p *m
 		Remedies: e.hints(e.plansForMissingReplicas(tp, p, id)...),
 	}
 	e.Causes = append(e.Causes, cause)
-	return unwell("The %s replica on broker %d is not in sync: %s", tp, id, cause.Text)
+	return unhealthyOpening("The %s replica on broker %d is not in sync: %s", tp, id, cause.Text)
 }
 
 // leadersMayBeOutdated reports whether the leaders and ISRs come from znodes that the KRaft controller may
 // have stopped updating. It updates them only in the dual-write phase of a migration.
 func (e *explanationBuilder) leadersMayBeOutdated() bool {
-	return !e.dualWrite() && !e.isPastedOutput()
+	return !e.inDualWriteMode() && !e.isPastedOutput()
 }

@@ -7,13 +7,13 @@ import (
 
 // This file explains a topic or partition whose state is about to change, so that "kstate why" doesn't
 // report a passing state as a problem. Each function returns the opening sentence of the answer, or
-// noSuchSubject if its case doesn't apply.
+// noOpening if its case doesn't apply.
 
-// explainInFlux explains a topic or partition that kept changing while kstate read it, or that is still
+// explainTransientState explains a topic or partition that kept changing while kstate read it, or that is still
 // being created. Neither case applies if a finding about the subject is an error.
-func (e *explanationBuilder) explainInFlux() opening {
+func (e *explanationBuilder) explainTransientState() opening {
 	if e.Subject.Topic == "" || e.worstFindingIsError() {
-		return noSuchSubject
+		return noOpening
 	}
 
 	// A change among the brokers or of the controller isn't specific to the subject.
@@ -22,7 +22,7 @@ func (e *explanationBuilder) explainInFlux() opening {
 	if unstable != nil && !membershipChanged {
 		// For example: "orders kept changing while the cluster was being read; try again".
 		e.State = notKnown
-		return undecided("%s; try again", unstable)
+		return undecidedOpening("%s; try again", unstable)
 	}
 
 	return e.explainBeingCreated()
@@ -42,16 +42,16 @@ func (e *explanationBuilder) isZnodeOfSubject(ref znode.Ref) bool {
 func (e *explanationBuilder) explainBeingCreated() opening {
 	uninitialized := First(e.Problems, PartitionNotInitialized)
 	if uninitialized == nil || !uninitialized.InProgress {
-		return noSuchSubject
+		return noOpening
 	}
 
 	if e.Subject.Kind == model.TopicSubject {
-		e.State = NotDeleting // a topic's state is that of its deletion
-		return well("%s has new partitions that are about to get leaders", e.Subject.Topic).linkedBy(noLink)
+		e.State = deletionNotRequested // a topic's state is that of its deletion
+		return healthyOpening("%s has new partitions that are about to get leaders", e.Subject.Topic).linkedBy(noLink)
 	}
 
 	e.State = model.NewPartition.String()
-	e.Availability = unavailable
-	e.Leadership = noLeader
-	return well("%s is new and about to get a leader", e.Subject.Name()).linkedBy(noLink)
+	e.Availability = partitionUnavailable
+	e.Leadership = ledByNobody
+	return healthyOpening("%s is new and about to get a leader", e.Subject.Name()).linkedBy(noLink)
 }

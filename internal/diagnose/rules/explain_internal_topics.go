@@ -27,12 +27,12 @@ func (e *explanationBuilder) coordinatorCauses(tp model.TopicPartition) []findin
 	}}
 }
 
-// absentInternalTopic explains why one of Kafka's internal topics doesn't exist, and returns the opening
+// explainAbsentInternalTopic explains why one of Kafka's internal topics doesn't exist, and returns the opening
 // sentence of the answer. Kafka creates such a topic on first use, but not while there are fewer live
 // brokers than its replication factor.
 // Kafka: DefaultAutoTopicCreationManager.creatableTopic.
-func (e *explanationBuilder) absentInternalTopic(topic string) opening {
-	e.State = NotDeleting // a topic's state is that of its deletion
+func (e *explanationBuilder) explainAbsentInternalTopic(topic string) opening {
+	e.State = deletionNotRequested // a topic's state is that of its deletion
 	e.addTopicFact(topic)
 
 	internal := internalTopics[topic]
@@ -43,9 +43,9 @@ func (e *explanationBuilder) absentInternalTopic(topic string) opening {
 	factor, factorKnown := e.internalReplicationFactor(topic) // Kafka's default if it is unknown
 	if !factorKnown && liveBrokers < factor {
 		e.NotKnown = append(e.NotKnown, fmt.Sprintf("%s: pass --properties or --override %s=N", setting, setting))
-		return undecided("There is no topic %s. Kafka creates it for the first %s, "+
+		return undecidedOpening("There is no topic %s. Kafka creates it for the first %s, "+
 			"unless %s is greater than the number of live brokers (%d). With the default of %d, no %s can start",
 			topic, client, setting, liveBrokers, factor, client)
 	}
-	return well("There is no topic %s. Kafka creates it for the first %s", topic, client)
+	return healthyOpening("There is no topic %s. Kafka creates it for the first %s", topic, client)
 }

@@ -21,7 +21,7 @@ func (e *explanationBuilder) explainLeaderlessPartition(tp model.TopicPartition,
 	e.Why = e.offlineKeywords(tp)
 	for _, keyword := range keywordsByPrecedence {
 		if slices.Contains(e.Why, keyword) {
-			cause := e.explainNotOnline(tp, p, keyword)
+			cause := e.offlineKeywordCause(tp, p, keyword)
 			// Text output omits an implied cause, so the first one is never marked.
 			cause.Implied = len(e.Causes) > 0 && isImpliedKeyword(keyword, p, e.Why)
 			e.Causes = append(e.Causes, cause)
@@ -36,26 +36,26 @@ func (e *explanationBuilder) explainLeaderlessPartition(tp model.TopicPartition,
 
 	// A warning that records are about to be lost comes right after the main cause.
 	if warning := First(e.Problems, UncleanElectionImminent); warning != nil {
-		e.Causes = slices.Insert(e.Causes, 1, e.causeOf(warning))
+		e.Causes = slices.Insert(e.Causes, 1, e.causeFromFinding(warning))
 	}
 	e.Causes = slices.Concat(e.Causes, e.coordinatorCauses(tp), e.controllerCauses())
 
 	mainCause := &e.Causes[0]
-	mainCause.Text = e.withOutages(mainCause.Kind, mainCause.Text, tp, p)
+	mainCause.Text = e.withOfflineReasons(mainCause.Kind, mainCause.Text, tp, p)
 	if p.State == model.NewPartition {
-		return unwell("%s has no leader: %s", tp, mainCause.Text)
+		return unhealthyOpening("%s has no leader: %s", tp, mainCause.Text)
 	}
-	return unwell("%s is offline: %s", tp, mainCause.Text)
+	return unhealthyOpening("%s is offline: %s", tp, mainCause.Text)
 }
 
-// explainNotOnline returns the cause for one keyword. If that is the deletion of the partition's topic, the
+// offlineKeywordCause returns the cause for one keyword. If that is the deletion of the partition's topic, the
 // cause refers the user to the explanation of the topic.
-func (e *explanationBuilder) explainNotOnline(
+func (e *explanationBuilder) offlineKeywordCause(
 	tp model.TopicPartition, p *model.Partition, keyword string,
 ) finding.Cause {
 	cause := e.notOnlineCause(tp, p, keyword)
 	if keyword == state.TopicDeleting {
-		cause.Remedies = seeTopic(tp.Topic)
+		cause.Remedies = seeTopicHint(tp.Topic)
 	}
 	return cause
 }
@@ -91,20 +91,20 @@ func (e *explanationBuilder) staleOnlineStateCause(tp model.TopicPartition) find
 	}
 }
 
-// withOutages completes the text of a keyword's cause if that says only that replicas are offline, and not
+// withOfflineReasons completes the text of a keyword's cause if that says only that replicas are offline, and not
 // why. It gives the reasons for the replicas that could win a clean election:
 //
 //	all its replicas are offline, because brokers 1 and 2 are down
-func (e *explanationBuilder) withOutages(
+func (e *explanationBuilder) withOfflineReasons(
 	keyword, causeText string, tp model.TopicPartition, p *model.Partition,
 ) string {
 	// The text for NoLiveIsrMember has its own reason if the ISR's brokers are all unregistered, or if a
 	// registration is unparsable.
 	lacksReason := keyword == state.NoLiveReplica ||
 		keyword == state.LeaderNotLive ||
-		(keyword == state.NoLiveIsrMember && e.isrIsOnlyOffline(p.ISR()))
+		(keyword == state.NoLiveIsrMember && e.isrHasRegisteredBroker(p.ISR()))
 	if !lacksReason {
 		return causeText
 	}
-	return causeText + becauseClause(e.whyReplicasOffline(tp, e.cleanCandidates(p)))
+	return causeText + becauseClause(e.whyReplicasOffline(tp, e.cleanElectionCandidates(p)))
 }

@@ -15,12 +15,12 @@ import (
 //	link:         ". However, "
 //	first cause:  "it is shutting down"
 type opening struct {
-	healthy state.Verdict // whether the subject is healthy
-	words   string
-	link    link
+	healthy   state.Verdict // whether the subject is healthy
+	statement string
+	link      link
 
-	// wordsIfFlawless, if set, replaces words when there are no causes or findings at all.
-	wordsIfFlawless string
+	// statementIfFlawless, if set, replaces words when there are no causes or findings at all.
+	statementIfFlawless string
 }
 
 // A link is the text that joins an opening to the first cause.
@@ -34,23 +34,23 @@ const (
 	besides link = ". Also, "
 )
 
-// noSuchSubject is the zero opening. It means that the subject doesn't exist or, from a function
+// noOpening is the zero opening. It means that the subject doesn't exist or, from a function
 // that explains a special case, that the case doesn't apply.
-var noSuchSubject opening
+var noOpening opening
 
-// well returns the opening for a healthy subject. Any cause will follow it after "but".
-func well(format string, args ...any) opening {
-	return opening{healthy: state.Yes, words: fmt.Sprintf(format, args...), link: but}
+// healthyOpening returns the opening for a healthy subject. Any cause will follow it after "but".
+func healthyOpening(format string, args ...any) opening {
+	return opening{healthy: state.Yes, statement: fmt.Sprintf(format, args...), link: but}
 }
 
-// unwell returns the opening for a subject that has a problem.
-func unwell(format string, args ...any) opening {
-	return opening{healthy: state.No, words: fmt.Sprintf(format, args...)}
+// unhealthyOpening returns the opening for a subject that has a problem.
+func unhealthyOpening(format string, args ...any) opening {
+	return opening{healthy: state.No, statement: fmt.Sprintf(format, args...)}
 }
 
-// undecided returns the opening for a subject whose health can't be determined.
-func undecided(format string, args ...any) opening {
-	return opening{healthy: state.Undecided, words: fmt.Sprintf(format, args...)}
+// undecidedOpening returns the opening for a subject whose health can't be determined.
+func undecidedOpening(format string, args ...any) opening {
+	return opening{healthy: state.Undecided, statement: fmt.Sprintf(format, args...)}
 }
 
 // linkedBy returns a copy of o that is joined to the first cause by l.
@@ -62,9 +62,9 @@ func (o opening) linkedBy(l link) opening {
 // openingFromCauses returns an opening that calls the subject healthy unless a blocking cause has been added.
 func (e *explanationBuilder) openingFromCauses(statement string) opening {
 	if e.hasBlockingCause() {
-		return opening{healthy: state.No, words: statement}
+		return opening{healthy: state.No, statement: statement}
 	}
-	return opening{healthy: state.Yes, words: statement}
+	return opening{healthy: state.Yes, statement: statement}
 }
 
 // hasBlockingCause reports whether any cause added so far is enough by itself to make the subject

@@ -49,7 +49,7 @@ func (e *explanationBuilder) explainUnderReplicated(tp model.TopicPartition, p *
 	inSync := slices.DeleteFunc(slices.Clone(p.ISR()), p.IsObserver)
 	problem := fmt.Sprintf("it has only %d of %s in sync", len(inSync), text.Plural(len(p.SyncReplicas()), "replica"))
 	cause.Text = problem + becauseClause(reasons)
-	if progress := e.Progress(tp, outOfSync(p)); progress != nil {
+	if progress := e.ReplicationProgress(tp, outOfSync(p)); progress != nil {
 		cause.Text += fmt.Sprintf(" (%s)", progress) // such as "1.5 MB of 6.0 MB copied"
 	}
 }
@@ -61,7 +61,7 @@ func (e *explanationBuilder) addOutOfSyncEvidence(cause *finding.Cause, tp model
 	cause.BlockedBy = blockedBy
 	cause.Evidence = append(cause.Evidence, evidence...)
 
-	for _, id := range e.catchingUp(tp, p) {
+	for _, id := range e.laggingReplicas(tp, p) {
 		if lag, _ := e.lagCause(tp, p, id); lag != nil {
 			cause.BlockedBy = append(cause.BlockedBy, lag.BlockedBy...)
 			cause.Evidence = append(cause.Evidence, lag.Evidence...)

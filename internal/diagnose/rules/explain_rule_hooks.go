@@ -18,8 +18,8 @@ import (
 // An explainFunc completes the cause that was made from f.
 type explainFunc = func(e *explanationBuilder, f *finding.Finding, cause *finding.Cause)
 
-// explainByPartition returns an explainFunc that calls explain with the finding's partition.
-func explainByPartition(
+// withFindingPartition returns an explainFunc that calls explain with the finding's partition.
+func withFindingPartition(
 	explain func(e *explanationBuilder, tp model.TopicPartition, p *model.Partition, cause *finding.Cause),
 ) explainFunc {
 	return func(e *explanationBuilder, f *finding.Finding, cause *finding.Cause) {
@@ -45,8 +45,8 @@ func markBlocking(_ *explanationBuilder, _ *finding.Finding, cause *finding.Caus
 	cause.Blocking = true
 }
 
-// showControllerZnode marks the cause as blocking, and cites /controller as the only evidence.
-func showControllerZnode(e *explanationBuilder, _ *finding.Finding, cause *finding.Cause) {
+// markBlockingAndCiteController marks the cause as blocking, and cites /controller as the only evidence.
+func markBlockingAndCiteController(e *explanationBuilder, _ *finding.Finding, cause *finding.Cause) {
 	cause.Blocking = true
 	cause.Evidence = []finding.Evidence{e.controllerEvidence()}
 }
@@ -56,14 +56,14 @@ func citeReassignmentRequest(e *explanationBuilder, _ *finding.Finding, cause *f
 	cause.Evidence = []finding.Evidence{e.citeZnode(znode.ReassignPartitionsPath, "a reassignment request", "")}
 }
 
-// explainByLogEnds cites the log end offsets of tp's replicas as the only evidence.
-func explainByLogEnds(e *explanationBuilder, tp model.TopicPartition, _ *model.Partition, cause *finding.Cause) {
+// citeLogEndOffsets cites the log end offsets of tp's replicas as the only evidence.
+func citeLogEndOffsets(e *explanationBuilder, tp model.TopicPartition, _ *model.Partition, cause *finding.Cause) {
 	cause.Evidence = e.logEndEvidence(tp)
 }
 
-// explainDispute completes the cause for a partition on which the brokers disagree with ZooKeeper,
+// explainDisputedState completes the cause for a partition on which the brokers disagree with ZooKeeper,
 // by adding the state that the brokers report.
-func (e *explanationBuilder) explainDispute(tp model.TopicPartition, _ *model.Partition, cause *finding.Cause) {
+func (e *explanationBuilder) explainDisputedState(tp model.TopicPartition, _ *model.Partition, cause *finding.Cause) {
 	reported := e.disputeOf(tp)
 	cause.Blocking = reported.Leader == model.NoLeader
 
@@ -72,12 +72,12 @@ func (e *explanationBuilder) explainDispute(tp model.TopicPartition, _ *model.Pa
 	if e.brokerFault(reporter) != "" {
 		reporter = e.firstResponder()
 	}
-	cause.Evidence = append(cause.Evidence, brokerSays(reporter, "%s", describeReported(reported)))
+	cause.Evidence = append(cause.Evidence, brokerSays(reporter, "%s", describeReportedPartition(reported)))
 }
 
-// explainStall completes the cause for a follower that holds back a partition's high watermark, by
+// explainStuckHighWatermark completes the cause for a follower that holds back a partition's high watermark, by
 // adding the offsets that the leader and the follower report.
-func (e *explanationBuilder) explainStall(f *finding.Finding, cause *finding.Cause) {
+func (e *explanationBuilder) explainStuckHighWatermark(f *finding.Finding, cause *finding.Cause) {
 	tp := partitionOf(f)
 	follower := *f.Broker
 	cause.Blocking = true

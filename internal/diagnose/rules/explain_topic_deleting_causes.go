@@ -32,7 +32,7 @@ func (e *explanationBuilder) slowBrokerCause(id int32) finding.Cause {
 			Kind: OfflineLogDir,
 			Text: fmt.Sprintf(
 				"a log directory on broker %d has failed, which will block the deletion if it holds a replica", id),
-			BlockedBy: []string{logDirRoot(id)},
+			BlockedBy: []string{failedLogDirCauseID(id)},
 			Evidence:  []finding.Evidence{e.logDirEvidence(id)},
 		}
 	case hasFault:
@@ -42,9 +42,9 @@ func (e *explanationBuilder) slowBrokerCause(id int32) finding.Cause {
 	// Whatever makes the broker unfit to lead may also keep it from deleting replicas.
 	return finding.Cause{
 		Kind:     WaitsForBroker,
-		Text:     e.mayLead(id).Why,
+		Text:     e.fitnessToLead(id).Why,
 		Evidence: []finding.Evidence{e.brokerEvidence(id)},
-		Remedies: e.hints(seeBroker(id)),
+		Remedies: e.hints(referToBroker(id)),
 	}
 }
 

@@ -22,7 +22,7 @@ func (e *explanationBuilder) replicaVerdicts(tp model.TopicPartition, p *model.P
 	hasOnlineISR := hasLeaderAndISR && slices.ContainsFunc(p.Leadership.ISR, isOnline)
 
 	// Preview the election that the controller would hold if the partition lost its leader.
-	election := e.preview(tp, model.OfflineStrategy)
+	election := e.previewElection(tp, model.OfflineStrategy)
 
 	verdicts := make([]finding.ReplicaVerdict, 0, len(p.Assignment.Replicas))
 	for _, candidate := range election.Verdict.Candidates {
@@ -73,7 +73,7 @@ func (e *explanationBuilder) offlineDirIfKnown(candidate model.Candidate, tp mod
 		return nil
 	case candidate.OfflineDir:
 		return new(true)
-	case e.lacksLogBesideFailedDir(id, tp):
+	case e.hasFailedDirAndNoLog(id, tp):
 		return new(true) // one of the broker's directories has failed, and the log is in none of the others
 	case e.answers().Knows(id, state.AboutLeaders):
 		return new(false) // the broker fully answered kstate's query, and no failure came to light

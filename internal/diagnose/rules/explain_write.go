@@ -143,7 +143,7 @@ func printCause(p *term.Printer, line *finding.ExplanationLine, style term.Style
 // remedy loses records, lowers durability or undoes the operator's work.
 func printRemedyLine(p *term.Printer, line *finding.ExplanationLine) {
 	style := term.Good
-	if remedy := line.Parts.Case; remedy != nil && !isFullRemedy(remedy) {
+	if remedy := line.Parts.Case; remedy != nil && !isSafeRemedy(remedy) {
 		style = term.Warn
 	}
 

@@ -75,10 +75,10 @@ func severitySymbol(p *term.Printer, severity finding.Severity) term.Span {
 	return p.Sign(report.StyleOf(severity))
 }
 
-// PrintNamesCut prints the footer of a report whose lists were truncated:
+// PrintTruncationNote prints the footer of a report whose lists were truncated:
 //
 //	Lists are limited to 10 names (--limit 0 shows all).
-func PrintNamesCut(p *term.Printer, maxNames int) {
+func PrintTruncationNote(p *term.Printer, maxNames int) {
 	p.Line(term.Faint.Sprintf("Lists are limited to %d names (%s).", maxNames, term.ShowsAll))
 }
 

@@ -87,7 +87,7 @@ func (b bundle) text(maxNames int) string {
 // clause about several reassignments may end with their total, as in " (X of Y copied)".
 func (b bundle) workInProgressText(maxNames int) string {
 	clause := func(oneType bundle) string { return oneType.text(maxNames) + totalCopiedSuffix(oneType.findings) }
-	return workInProgress.Label + ": " + progressNote(b.findings, clause)
+	return workInProgress.Label + ": " + describeWorkInProgress(b.findings, clause)
 }
 
 // subjectList lists the subjects of the bundle's findings. If there are too many partitions to name, it
@@ -100,14 +100,14 @@ func (b bundle) subjectList(maxNames int) string {
 		for i, f := range b.findings {
 			partitions[i] = partitionOf(f)
 		}
-		return text.Printable(countByTopic(partitions, min(maxNames, FewLines)))
+		return text.Printable(countByTopic(partitions, min(maxNames, ShortListLen)))
 	}
 
 	subjects := make([]string, len(b.findings))
 	for i, f := range b.findings {
-		subjects[i] = subjectOf(f)
+		subjects[i] = findingSubjectName(f)
 	}
-	return NameSubjects(subjects, maxNames)
+	return ListSubjects(subjects, maxNames)
 }
 
 // spans returns the bundle's line as three styled spans: the headline, the details and the time when the
@@ -154,8 +154,8 @@ func sinceText(unixMillis int64) string {
 	return fmt.Sprintf(" (since %s or earlier)", time.UnixMilli(unixMillis).Format(time.DateTime))
 }
 
-// subjectOf returns a short name for f's subject, such as a znode path, topic, partition or broker ID.
-func subjectOf(f *finding.Finding) string {
+// findingSubjectName returns a short name for f's subject, such as a znode path, topic, partition or broker ID.
+func findingSubjectName(f *finding.Finding) string {
 	switch {
 	case Of(f).SummaryListsPaths:
 		return f.Path

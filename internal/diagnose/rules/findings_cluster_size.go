@@ -8,11 +8,11 @@ import (
 	"kstate/model/history"
 )
 
-// Size returns the line at the top of an audit that counts the cluster's brokers, topics and partitions:
+// DescribeSize returns the line at the top of an audit that counts the cluster's brokers, topics and partitions:
 //
 //	3 brokers, 2 topics, 12 partitions
 //	1 of 3 brokers, 2 topics, 12 partitions, 4 of them offline; 8 are rejecting acks=all writes
-func Size(s *state.Cluster) string {
+func DescribeSize(s *state.Cluster) string {
 	view := s.View()
 	partitions := 0
 	for _, n := range view.PartitionCounts {

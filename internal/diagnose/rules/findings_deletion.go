@@ -16,9 +16,9 @@ import (
 // A blocker is one thing that the deletion is waiting for; see known_blockers.go. In the names of the
 // kinds of blockers, a host is a broker that has a replica of the topic.
 
-// addBlockedDeletion reports and returns a finding that describes what is blocking the topic's deletion.
+// reportBlockedDeletion reports and returns a finding that describes what is blocking the topic's deletion.
 // There must be at least one blocker. The first is treated as the root cause.
-func (pass *checkPass) addBlockedDeletion(topic string, blockers []blocker) *finding.Finding {
+func (pass *checkPass) reportBlockedDeletion(topic string, blockers []blocker) *finding.Finding {
 	first := blockers[0]
 	brokerIDs, others := pass.splitBlockers(blockers)
 	f := finding.Finding{
@@ -37,7 +37,7 @@ func (pass *checkPass) addBlockedDeletion(topic string, blockers []blocker) *fin
 		return pass.reportf(f, "%s will not be deleted: %s is false", topic, settingName)
 	case first.isStall(): // the controller is idle, although the deletion is unfinished
 		f.Headline = fmt.Sprintf("the deletion of %s is stuck", topic)
-		return pass.reportf(f, "%s: %s", f.Headline, first.stallText())
+		return pass.reportf(f, "%s: %s", f.Headline, first.whyStuck())
 	case first.uncertain:
 		return pass.reportf(f, "the deletion of %s is probably waiting for %s", topic, pass.blockersText(blockers))
 	}
@@ -49,20 +49,20 @@ func (pass *checkPass) addBlockedDeletion(topic string, blockers []blocker) *fin
 func (b blocker) rootCauseID() string {
 	switch b.kind {
 	case downHost:
-		return downBrokerRoot(b.broker)
+		return downBrokerCauseID(b.broker)
 	case failedHostDir:
-		return logDirRoot(b.broker)
+		return failedLogDirCauseID(b.broker)
 	case unreachableHost:
-		return rootOf(AddressNotRoutable, b.broker)
+		return brokerProblemCauseID(AddressNotRoutable, b.broker)
 	case silentHost:
-		return rootOf(BrokerSilent, b.broker)
+		return brokerProblemCauseID(BrokerSilent, b.broker)
 	}
 	return ""
 }
 
-// stallText says why the controller is idle although the deletion is unfinished. The blocker must
+// whyStuck says why the controller is idle although the deletion is unfinished. The blocker must
 // satisfy isStall.
-func (b blocker) stallText() string {
+func (b blocker) whyStuck() string {
 	switch b.kind {
 	case unconfirmedReplica:
 		replica := model.Replica{TopicPartition: b.partition, Broker: b.broker}

@@ -14,13 +14,13 @@ import (
 
 // This file names partitions and other subjects in messages, and keeps long lists of them short.
 
-// FewLines is the most items that a short list spells out before it summarizes them. For example, up to
+// ShortListLen is the most items that a short list spells out before it summarizes them. For example, up to
 // this many findings of one kind get a line each, and any more share one line.
-const FewLines = 3
+const ShortListLen = 3
 
-// NameSubjects returns a comma-separated list of subjects in natural sort order, such as "orders-2,
+// ListSubjects returns a comma-separated list of subjects in natural sort order, such as "orders-2,
 // orders-10 and 4 more". It lists at most maxNames of them, with 0 meaning no limit.
-func NameSubjects(subjects []string, maxNames int) string {
+func ListSubjects(subjects []string, maxNames int) string {
 	// Sort a copy, because the slice belongs to the caller.
 	if !slices.IsSortedFunc(subjects, term.NaturalOrder) {
 		subjects = slices.SortedFunc(slices.Values(subjects), term.NaturalOrder)
@@ -37,22 +37,22 @@ func NameSubjects(subjects []string, maxNames int) string {
 //	6 partitions (5 in orders, clicks-0)
 func NamePartitions(list []model.TopicPartition) string {
 	// One extra name takes no more space than a summary would.
-	if len(list) <= FewLines+1 {
+	if len(list) <= ShortListLen+1 {
 		return strings.Join(partitionNames(list), ", ")
 	}
 	if topics := topicsOf(list); len(topics) == 1 {
 		return fmt.Sprintf("%d partitions in %s", len(list), topics[0])
 	}
-	return fmt.Sprintf("%d partitions (%s)", len(list), countByTopic(list, FewLines))
+	return fmt.Sprintf("%d partitions (%s)", len(list), countByTopic(list, ShortListLen))
 }
 
-// Examples lists partitions for a message that has already given their number. Unlike NamePartitions, it
+// ListPartitions lists partitions for a message that has already given their number. Unlike NamePartitions, it
 // names as many as maxItemsShown, and its summary of a longer list has no total: "20 in orders, clicks-0".
-func Examples(list []model.TopicPartition) string {
+func ListPartitions(list []model.TopicPartition) string {
 	if len(list) <= maxItemsShown {
 		return strings.Join(partitionNames(list), ", ")
 	}
-	return countByTopic(list, FewLines)
+	return countByTopic(list, ShortListLen)
 }
 
 // countByTopic summarizes list as partition counts per topic, naming at most maxTopics topics. For

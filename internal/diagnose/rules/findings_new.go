@@ -10,16 +10,18 @@ import (
 )
 
 // This file compares two sets of findings to pick out the new ones. DescribeNewFindings does so to preview
-// what a change to the cluster would cause, and NewConcerns to trigger breakpoints on new problems.
+// what a change to the cluster would cause, and AddedConcerns to trigger breakpoints on new problems.
 
 // A findingID identifies a finding by its kind and subject, so that a change in its text or cause doesn't
 // make it new.
 type findingID struct {
 	kind    Kind
-	subject string // such as a partition's name; see subjectOf
+	subject string // such as a partition's name; see findingSubjectName
 }
 
-func findingIDOf(f *finding.Finding) findingID { return findingID{kind: f.Kind, subject: subjectOf(f)} }
+func findingIDOf(f *finding.Finding) findingID {
+	return findingID{kind: f.Kind, subject: findingSubjectName(f)}
+}
 
 // A reportedSet is a set of findings that have been reported before.
 type reportedSet map[findingID]bool
@@ -58,9 +60,9 @@ func DescribeNewFindings(before, after []finding.Finding, maxNames int) []string
 	return lines
 }
 
-// NewConcerns compares two versions of the dashboard's "Needs attention" list, in which each line is a
+// AddedConcerns compares two versions of the dashboard's "Needs attention" list, in which each line is a
 // concern. It yields a copy of each concern in after that has new findings, reduced to its new subjects.
-func NewConcerns(before, after *finding.Attention) iter.Seq[*finding.Concern] {
+func AddedConcerns(before, after *finding.Attention) iter.Seq[*finding.Concern] {
 	return func(yield func(*finding.Concern) bool) {
 		reported := reportedSet{}
 		for c := range before.All {

@@ -1,6 +1,6 @@
 package rules_test
 
-// Plans use DescribeNewFindings, and breakpoints use NewConcerns. These tests check that both count
+// Plans use DescribeNewFindings, and breakpoints use AddedConcerns. These tests check that both count
 // the same findings as new.
 
 import (
@@ -31,7 +31,7 @@ var (
 )
 
 func newConcerns(before, after []finding.Finding) []*finding.Concern {
-	return slices.Collect(rules.NewConcerns(
+	return slices.Collect(rules.AddedConcerns(
 		&finding.Attention{Concerns: rules.Concerns(before)},
 		&finding.Attention{Concerns: rules.Concerns(after)},
 	))

@@ -14,17 +14,17 @@ import (
 // lists its effects and remedies. With dozens of dead brokers, that would fill many pages. So their
 // paragraphs are merged, and the remedy that starts the brokers is abridged.
 
-// asOneOutage merges the paragraphs about dead brokers into one if there are more than FewLines. That is
+// mergeDeadBrokers merges the paragraphs about dead brokers into one if there are more than ShortListLen. That is
 // possible because every dead broker has the same remedy; see startBrokers. The report must be sorted by
 // severity, and is modified in place.
-func asOneOutage(report []*paragraph) []*paragraph {
+func mergeDeadBrokers(report []*paragraph) []*paragraph {
 	var outage []*paragraph
 	for _, p := range report {
 		if p.isAboutDeadBroker() {
 			outage = append(outage, p)
 		}
 	}
-	if len(outage) <= FewLines {
+	if len(outage) <= ShortListLen {
 		return report
 	}
 

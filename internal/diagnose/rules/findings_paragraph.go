@@ -36,7 +36,7 @@ func paragraphs(list []finding.Finding) []*paragraph {
 	// Each root cause starts a paragraph, keyed by the ID by which its effects refer to it.
 	for i := range list {
 		f := &list[i]
-		if id := rootName(f); id != "" {
+		if id := causeIDOf(f); id != "" {
 			p := &paragraph{severity: f.Severity, cause: f}
 			byKey[id] = p
 			report = append(report, p)
@@ -47,7 +47,7 @@ func paragraphs(list []finding.Finding) []*paragraph {
 	redundantISREmpty := partitionsWithRedundantISREmpty(list)
 	for i := range list {
 		f := &list[i]
-		isRootCause := rootName(f) != ""
+		isRootCause := causeIDOf(f) != ""
 		isRedundant := f.Is(ISREmpty) && redundantISREmpty[f.Partition]
 		if isRootCause || isRedundant {
 			continue
@@ -69,9 +69,9 @@ func paragraphs(list []finding.Finding) []*paragraph {
 	return report
 }
 
-// rootName returns the string that other findings store in Finding.Because to identify f as their
+// causeIDOf returns the string that other findings store in Finding.Because to identify f as their
 // cause, such as "broker:2". It returns "" if f can't be a cause.
-func rootName(f *finding.Finding) string {
+func causeIDOf(f *finding.Finding) string {
 	rule := Of(f)
 	if rule.RootCauseID == nil {
 		return ""
@@ -130,7 +130,7 @@ func (p *paragraph) headline() string {
 	if p.cause != nil {
 		firstLine = singleBundle(p.cause)
 	} else {
-		firstLine = p.bundles(FewLines)[0]
+		firstLine = p.bundles(ShortListLen)[0]
 	}
 	beforeColon, _, _ := strings.Cut(firstLine.headline(), ": ")
 	return beforeColon
@@ -162,7 +162,7 @@ func (p *paragraph) block(effects []bundle, maxNames int) *Block {
 // effectLines returns the paragraph's effects as unstyled lines of text.
 func (p *paragraph) effectLines(maxNames int) []string {
 	var lines []string
-	for _, b := range p.bundles(FewLines) {
+	for _, b := range p.bundles(ShortListLen) {
 		lines = append(lines, b.text(maxNames))
 	}
 	return lines

@@ -14,8 +14,8 @@ import (
 //
 //	3 topics are being deleted; 2 reassignments are throttled
 
-// progressNote returns the line for the given findings, using formatClause to write each clause.
-func progressNote(findings []*finding.Finding, formatClause func(bundle) string) string {
+// describeWorkInProgress returns the line for the given findings, using formatClause to write each clause.
+func describeWorkInProgress(findings []*finding.Finding, formatClause func(bundle) string) string {
 	// Throttles come last, after the work that they slow down.
 	var work, throttles []string
 	for _, group := range groupByTypeOfWork(withoutRedundantWork(findings)) {

@@ -18,7 +18,7 @@ func TestEffectDoesNotRepeatTimeOfItsCause(t *testing.T) {
 			effects: []*finding.Finding{{Kind: OfflinePartition, Text: "effect", Since: causeSince + delayMillis}},
 		}
 
-		block := fmt.Sprint(p.block(p.bundles(FewLines), 0))
+		block := fmt.Sprint(p.block(p.bundles(ShortListLen), 0))
 
 		checkEqual(t, "times in "+block, strings.Count(block, "or earlier"), want)
 	}

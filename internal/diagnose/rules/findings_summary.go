@@ -105,19 +105,19 @@ func (b bundle) openingClause() string {
 // headline returns the bundle's text without details, such as "5 partitions are offline".
 func (b bundle) headline() string {
 	if b.rule == workInProgress {
-		return b.rule.Label + ": " + progressNote(b.findings, bundle.headline)
+		return b.rule.Label + ": " + describeWorkInProgress(b.findings, bundle.headline)
 	}
 	if len(b.findings) > 1 {
-		return fmt.Sprintf(b.pluralPhrase(), len(b.findings))
+		return fmt.Sprintf(b.pluralFormat(), len(b.findings))
 	}
 
 	f := b.findings[0]
 	return text.Printable(cmp.Or(f.Headline, f.Text))
 }
 
-// pluralPhrase returns the format of the headline for several findings, such as "%d partitions are
+// pluralFormat returns the format of the headline for several findings, such as "%d partitions are
 // offline". A rule may have a stronger wording for when all the findings are more severe than usual.
-func (b bundle) pluralPhrase() string {
+func (b bundle) pluralFormat() string {
 	if b.rule.SummaryIfWorse == "" {
 		return b.rule.Summary
 	}

@@ -23,12 +23,12 @@ import (
 // remedies use target's connection flags.
 func WriteFindings(w io.Writer, s *state.Cluster, list []finding.Finding, maxNames int, target Target) error {
 	out := term.NewPrinter(w)
-	body := asOneOutage(paragraphs(list)) // many dead brokers share one paragraph
+	body := mergeDeadBrokers(paragraphs(list)) // many dead brokers share one paragraph
 
 	if out.OnTerminal() && len(body) > 1 {
 		printAuditSummary(out, list, body[0].severity)
 	}
-	out.Line(term.Plain.Of(Size(s)))
+	out.Line(term.Plain.Of(DescribeSize(s)))
 	if assumed := s.Assumed(); assumed != "" {
 		out.Line(term.Faint.Sprintf("Assuming %s.", assumed))
 	}
@@ -44,7 +44,7 @@ func WriteFindings(w io.Writer, s *state.Cluster, list []finding.Finding, maxNam
 		out.Item(term.Warn.Of("Unknown: "), term.Plain.Of(unknown+"."))
 	}
 	if truncated {
-		PrintNamesCut(out, maxNames)
+		PrintTruncationNote(out, maxNames)
 	}
 	return out.Flush()
 }
@@ -60,7 +60,7 @@ func printAuditSummary(out *term.Printer, list []finding.Finding, highest findin
 // printAuditParagraphs prints each paragraph with its remedies. It reports whether any line has more
 // than maxNames subjects, and so doesn't name them all.
 func printAuditParagraphs(out *term.Printer, body []*paragraph, maxNames int, target Target) (truncated bool) {
-	chosenRemedies := chooseAll(body)
+	chosenRemedies := chooseReportRemedies(body)
 	remedyWriter := &finding.RemedyWriter{Flags: target.Flags, WhyFlags: target.WhyFlags, Whole: maxNames == 0}
 	hasTooManyNames := func(b bundle) bool { return maxNames > 0 && len(b.findings) > maxNames }
 
@@ -68,7 +68,7 @@ func printAuditParagraphs(out *term.Printer, body []*paragraph, maxNames int, ta
 		if out.OnTerminal() {
 			out.Line()
 		}
-		bundles := p.bundles(FewLines)
+		bundles := p.bundles(ShortListLen)
 		block := p.block(bundles, maxNames)
 		block.Notes = p.remedyNotes(&chosenRemedies[i], remedyWriter)
 		block.Print(out)

@@ -25,18 +25,18 @@ type knownCluster struct {
 	// The cluster as a whole.
 	indexedZnodes     func() *znodeIndex
 	clusterFindings   func() []finding.Finding
-	controllerTrouble func() Kind // why there is no working controller, or ""
+	controllerProblem func() Kind // why there is no working controller, or ""
 	protocol          func() model.InterBrokerProtocol
 	localAddresses    func() map[int32]localAddress // advertised addresses such as localhost, by broker
 	rackCount         func() int
 
 	// Topics. The maps are keyed by topic name.
-	topics            func() []state.TopicStatus
-	orphanedSettings  func() []string                 // topics that have a config znode but don't exist
-	topicsWithoutISRs func() map[string]bool          // pasted tool output shows no leaders or ISRs for these
-	usualReplicas     func() map[string]int           // estimated replication factor before any reassignment
-	halfDeleted       func() map[string]state.Verdict // the deletion began, but its request was removed
-	doubtfulOutages   func() map[string]bool          // topics with offline partitions that may be half deleted
+	topics             func() []state.TopicStatus
+	orphanedSettings   func() []string                 // topics that have a config znode but don't exist
+	topicsWithoutISRs  func() map[string]bool          // pasted tool output shows no leaders or ISRs for these
+	usualReplicaCounts func() map[string]int           // estimated replication factor before any reassignment
+	halfDeleted        func() map[string]state.Verdict // the deletion began, but its request was removed
+	doubtfulOutages    func() map[string]bool          // topics with offline partitions that may be half deleted
 
 	// Leaders and elections.
 	electionFailure     func() (model.TopicPartition, error) // a partition whose config makes elections fail
@@ -46,19 +46,19 @@ type knownCluster struct {
 	concentratedTopics  func() map[string]bool               // a preferred election would leave these with one leader
 
 	// Replication and reassignments, which are also called moves.
-	replication      func() *replicationSummary
-	isolatedLeaders  func() map[int32]bool                // leaders that probably cause their followers' lag
-	stalls           func() replicationStalls             // stalled replicas, grouped by likely cause
-	movesRequested   func() map[model.TopicPartition]bool // listed in /admin/reassign_partitions
-	runningThrottles func() []int64                       // when each throttled, moving topic's config was last written
-	throttleBacklogs func() map[throttleID][]int64        // the bytes that each throttled replica has yet to fetch
-	growthOfMoves    func() throttle.Rate                 // how fast the moving partitions grow in total
-	strandedMoves    func() strandedMoves                 // moves that wait for a new replica whose broker is down
+	replication        func() *replicationSummary
+	isolatedLeaders    func() map[int32]bool                // leaders that probably cause their followers' lag
+	stalls             func() replicationStalls             // stalled replicas, grouped by likely cause
+	movesRequested     func() map[model.TopicPartition]bool // listed in /admin/reassign_partitions
+	throttleWriteTimes func() []int64                       // when each throttled, moving topic's config was last written
+	throttleBacklogs   func() map[throttleID][]int64        // the bytes that each throttled replica has yet to fetch
+	growthOfMoves      func() throttle.Rate                 // how fast the moving partitions grow in total
+	strandedMoves      func() strandedMoves                 // moves that wait for a new replica whose broker is down
 
 	// Lost state and lost records.
 	rolledBack         func() []state.ReportedPartition        // their state znodes seem to come from a backup
 	forgottenDeletions func() []state.Loss                     // losses caused by unfinished deletions
-	logsToRescue       func() awaitedLogs                      // logs of half-deleted topics that may still exist
+	logsToRescue       func() survivingLogs                    // logs of half-deleted topics that may still exist
 	lastCopies         func() map[model.TopicPartition][]int32 // replicas that may have what the leader has lost
 
 	// Caches that are filled one entry at a time.
@@ -73,20 +73,20 @@ func (c *knownCluster) prepare() {
 
 	c.indexedZnodes = sync.OnceValue(c.indexZnodes)
 	c.clusterFindings = sync.OnceValue(c.runClusterRules)
-	c.controllerTrouble = sync.OnceValue(c.classifyController)
-	c.protocol = sync.OnceValue(c.parseProtocol)
+	c.controllerProblem = sync.OnceValue(c.classifyController)
+	c.protocol = sync.OnceValue(c.interBrokerProtocol)
 	c.localAddresses = sync.OnceValue(c.findLocalAddresses)
 	c.rackCount = sync.OnceValue(c.countRacks)
 
 	c.topics = sync.OnceValue(c.listTopics)
 	c.orphanedSettings = sync.OnceValue(c.findOrphanedSettings)
 	c.topicsWithoutISRs = sync.OnceValue(c.findTopicsWithoutISRs)
-	c.usualReplicas = sync.OnceValue(c.countUsualReplicas)
+	c.usualReplicaCounts = sync.OnceValue(c.countUsualReplicas)
 	c.halfDeleted = sync.OnceValue(c.findHalfDeleted)
 	c.doubtfulOutages = sync.OnceValue(c.findDoubtfulOutages)
 
 	c.electionFailure = sync.OnceValues(c.failingElection)
-	c.electionsRequested = sync.OnceValue(c.findElecting)
+	c.electionsRequested = sync.OnceValue(c.partitionsInElectionRequest)
 	c.skew = sync.OnceValue(func() leaders.Skew { return leaders.SkewOf(c.view) })
 	c.electionWorsensSkew = sync.OnceValue(func() bool { return leaders.PreferredIsLessEven(c.view) })
 	c.concentratedTopics = sync.OnceValue(c.findConcentratedTopics)
@@ -94,8 +94,8 @@ func (c *knownCluster) prepare() {
 	c.replication = sync.OnceValue(c.measureReplication)
 	c.isolatedLeaders = sync.OnceValue(c.findIsolatedLeaders)
 	c.stalls = sync.OnceValue(c.findStalls)
-	c.movesRequested = sync.OnceValue(c.findMovesRequested)
-	c.runningThrottles = sync.OnceValue(c.findRunningThrottles)
+	c.movesRequested = sync.OnceValue(c.partitionsInReassignmentRequest)
+	c.throttleWriteTimes = sync.OnceValue(c.findThrottleWriteTimes)
 	c.throttleBacklogs = sync.OnceValue(c.measureThrottleBacklogs)
 	c.growthOfMoves = sync.OnceValue(c.measureGrowthOfMoves)
 	c.strandedMoves = sync.OnceValue(c.findStrandedMoves)

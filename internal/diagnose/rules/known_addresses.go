@@ -22,14 +22,16 @@ type localAddress struct {
 
 func (a localAddress) String() string {
 	if a.interBroker {
-		return fmt.Sprintf("broker %d advertises %s, which no other machine can reach", a.broker, addressOf(a.Endpoint))
+		return fmt.Sprintf("broker %d advertises %s, which no other machine can reach", a.broker, formatEndpoint(a.Endpoint))
 	}
 	return fmt.Sprintf("broker %d advertises %s for listener %s, which clients on other machines cannot reach",
-		a.broker, addressOf(a.Endpoint), text.Printable(a.Listener))
+		a.broker, formatEndpoint(a.Endpoint), text.Printable(a.Listener))
 }
 
-// addressOf formats an endpoint as host:port.
-func addressOf(e model.Endpoint) string { return net.JoinHostPort(e.Host, strconv.Itoa(int(e.Port))) }
+// formatEndpoint formats an endpoint as host:port.
+func formatEndpoint(e model.Endpoint) string {
+	return net.JoinHostPort(e.Host, strconv.Itoa(int(e.Port)))
+}
 
 // findLocalAddresses returns the local-only address of each broker that advertises one.
 func (c *knownCluster) findLocalAddresses() map[int32]localAddress {
@@ -50,9 +52,9 @@ func (c *knownCluster) localInterBrokerAddress(id int32) (localAddress, bool) {
 	return address, address.interBroker
 }
 
-// isBeyondController reports whether the controller seems unable to connect to the broker, because the
+// isUnreachableFromController reports whether the controller seems unable to connect to the broker, because the
 // broker advertises a local-only address.
-func (c *knownCluster) isBeyondController(id int32) bool {
+func (c *knownCluster) isUnreachableFromController(id int32) bool {
 	if _, isLocal := c.localInterBrokerAddress(id); !isLocal {
 		return false
 	}
@@ -61,7 +63,7 @@ func (c *knownCluster) isBeyondController(id int32) bool {
 	}
 
 	// The address is only a hint. The broker's responses may show that the controller's requests arrive.
-	return !c.hearsController(id)
+	return !c.hearsFromController(id)
 }
 
 // unreachableHosts returns the brokers that have replicas of the topic, and that the controller seems unable
@@ -70,7 +72,7 @@ func (c *knownCluster) unreachableHosts(topic string) []int32 {
 	if len(c.localAddresses()) == 0 {
 		return nil
 	}
-	return slices.DeleteFunc(c.topicHosts(topic), func(id int32) bool { return !c.isBeyondController(id) })
+	return slices.DeleteFunc(c.topicHosts(topic), func(id int32) bool { return !c.isUnreachableFromController(id) })
 }
 
 // IsLocalHost reports whether host is a loopback, wildcard or link-local address. See

@@ -66,9 +66,9 @@ func (c *knownCluster) describeHung(id int32) string {
 		id, c.znodes.Hung(id).Address)
 }
 
-// runsElsewhere returns a message if an unregistered broker responded as a member of another
+// describeForeign returns a message if an unregistered broker responded as a member of another
 // cluster, and "" otherwise.
-func (c *knownCluster) runsElsewhere(id int32) string {
+func (c *knownCluster) describeForeign(id int32) string {
 	for _, foreign := range c.answers().Symptoms.ForeignBrokers {
 		if foreign.Broker == id && !c.view.IsLiveOrShuttingDown(id) {
 			return fmt.Sprintf("broker %d is running at %s but has joined another cluster (%s): "+

@@ -120,8 +120,8 @@ func (c *knownCluster) blockersFromBestSource(topic string) []blocker {
 		View:     c.view,
 		channels: c.channels,
 		now:      c.now,
-		isIdle:   c.queued == 0, // the event queue is empty
-		isQuiet:  true,          // there is no history here that could show recent activity
+		isIdle:   c.queuedEvents == 0, // the event queue is empty
+		isQuiet:  true,                // there is no history here that could show recent activity
 	}
 	return c.blockersInMemory(&memory, topic)
 }

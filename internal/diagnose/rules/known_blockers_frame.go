@@ -178,7 +178,7 @@ func (c *knownCluster) awaitedDeadBrokers(current, previous topicBlockers) []int
 
 	var awaited []int32
 	if previous.startedInEpoch == current.startedInEpoch {
-		awaited = c.downOf(previous.awaitedBrokers)
+		awaited = c.downBrokersAmong(previous.awaitedBrokers)
 	}
 	for _, b := range current.list {
 		if b.kind == downHost && !b.uncertain && !slices.Contains(awaited, b.broker) {

@@ -147,9 +147,9 @@ func (c *knownCluster) hasUnnoticedHost(m *deletionMemory, t *model.Topic) bool 
 	return false
 }
 
-// confirmedInQueue returns the replicas whose brokers have responded to a deletion, in responses that the
+// deletionsConfirmedInQueue returns the replicas whose brokers have responded to a deletion, in responses that the
 // controller hasn't processed yet. A replica maps to true if the response confirms that it was deleted.
-func confirmedInQueue(current *frame.Frame) map[model.Replica]bool {
+func deletionsConfirmedInQueue(current *frame.Frame) map[model.Replica]bool {
 	events := current.Queue
 	if running := current.Event; running != nil {
 		events = append([]model.QueuedEvent{*running}, events...)

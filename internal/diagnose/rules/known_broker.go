@@ -66,9 +66,11 @@ func (c *knownCluster) hasUnparsableRegistration(id int32) bool {
 	return c.isUnparsableZnode(znode.BrokerIDPath(id))
 }
 
-// rootOf returns the Finding.Because value for findings caused by a problem of the given kind on a
+// brokerProblemCauseID returns the Finding.Because value for findings caused by a problem of the given kind on a
 // live broker.
-func rootOf(kind Kind, broker int32) string { return fmt.Sprintf("%s:%d", kind, broker) }
+func brokerProblemCauseID(kind Kind, broker int32) string { return fmt.Sprintf("%s:%d", kind, broker) }
 
-// kindAndBrokerAsRoot is the Rule.RootCauseID for findings about a problem on a live broker.
-func kindAndBrokerAsRoot(f *finding.Finding) string { return rootOf(f.Kind, *f.Broker) }
+// brokerProblemAsRootCause is the Rule.RootCauseID for findings about a problem on a live broker.
+func brokerProblemAsRootCause(f *finding.Finding) string {
+	return brokerProblemCauseID(f.Kind, *f.Broker)
+}

@@ -12,12 +12,12 @@ import (
 // same machine if the dead broker died before the newcomer registered, and if the newcomer's logs
 // match the dead broker's replicas.
 
-// newIDs maps each dead broker to the IDs under which it may have restarted. A broker is a
+// possibleNewIDs maps each dead broker to the IDs under which it may have restarted. A broker is a
 // candidate if it has no assigned replicas and its logs exactly match the dead broker's replicas.
-func (c *knownCluster) newIDs() map[int32][]int32 {
+func (c *knownCluster) possibleNewIDs() map[int32][]int32 {
 	byOldID := map[int32][]int32{}
 	for _, newcomer := range c.idleBrokers() {
-		oldIDs, hasLogs := c.formerIDs(newcomer)
+		oldIDs, hasLogs := c.possibleOldIDs(newcomer)
 		if !hasLogs {
 			continue
 		}
@@ -28,11 +28,11 @@ func (c *knownCluster) newIDs() map[int32][]int32 {
 	return byOldID
 }
 
-// formerIDs returns the dead brokers that may have restarted as newcomer, which must have no
+// possibleOldIDs returns the dead brokers that may have restarted as newcomer, which must have no
 // assigned replicas. hasLogs reports whether newcomer has logs for existing partitions. If so, a
 // dead broker qualifies only if its replicas match those logs exactly.
-func (c *knownCluster) formerIDs(newcomer int32) (ids []int32, hasLogs bool) {
-	ids = c.downBefore(newcomer)
+func (c *knownCluster) possibleOldIDs(newcomer int32) (ids []int32, hasLogs bool) {
+	ids = c.downBeforeNewcomer(newcomer)
 	response := c.answer(newcomer)
 	if response == nil {
 		return ids, false
@@ -41,7 +41,7 @@ func (c *knownCluster) formerIDs(newcomer int32) (ids []int32, hasLogs bool) {
 	// The newcomer's logs are all strays, because nothing is assigned to it. Keep the brokers that have a
 	// replica for each of them.
 	logCount := 0
-	for _, tp := range listPartitions(response.Strays) {
+	for _, tp := range flattenPartitions(response.Strays) {
 		if replicas := c.view.Assignment(tp).Replicas; len(replicas) > 0 {
 			logCount++
 			ids = slices.DeleteFunc(ids, func(id int32) bool { return !slices.Contains(replicas, id) })
@@ -55,11 +55,11 @@ func (c *knownCluster) formerIDs(newcomer int32) (ids []int32, hasLogs bool) {
 	return slices.DeleteFunc(ids, hasOtherReplicas), true
 }
 
-// downBefore returns the dead brokers that may already have been down when newcomer registered.
+// downBeforeNewcomer returns the dead brokers that may already have been down when newcomer registered.
 //
 // ZooKeeper doesn't record when a broker died. But the controller then rewrites the state znodes of the
 // broker's partitions, so their modification times can show that it died after the registration.
-func (c *knownCluster) downBefore(newcomer int32) []int32 {
+func (c *knownCluster) downBeforeNewcomer(newcomer int32) []int32 {
 	down := slices.DeleteFunc(c.downBrokers(), c.isZombie) // a zombie is unregistered, but still responds
 	if len(down) == 0 || c.facts.Created == nil {
 		return down
@@ -143,7 +143,7 @@ func (c *knownCluster) deathOrderFromState(
 	// If the entire ISR was down during a controller failover, the time proves nothing: every new
 	// controller rewrites such a state (or, before Kafka 2.3, none does).
 	failoverEnd := max(timing.registeredAt, timing.electedAt) + deathNoticeMillis
-	if !c.inSyncIsUp(tp) && writtenAt <= failoverEnd {
+	if !c.hasOnlineCleanCandidate(tp) && writtenAt <= failoverEnd {
 		return deathOrderUnknown
 	}
 	return diedAfter

@@ -15,17 +15,17 @@ func (c *knownCluster) isStarting(id int32) bool {
 	if !c.znodes.IsNewlyRegistered(id) {
 		return false
 	}
-	if sharesAnISR := c.replication().synced[id]; sharesAnISR {
+	if sharesAnISR := c.replication().sharesISR[id]; sharesAnISR {
 		return false
 	}
 
-	lagsSinceStart := func(tp model.TopicPartition) bool { return c.justStarted(id, tp) }
+	lagsSinceStart := func(tp model.TopicPartition) bool { return c.unchangedSinceStart(id, tp) }
 	return slices.ContainsFunc(c.workloadOf(id).lagging, lagsSinceStart)
 }
 
-// justStarted reports whether a broker is newly registered and tp's state hasn't changed since it
+// unchangedSinceStart reports whether a broker is newly registered and tp's state hasn't changed since it
 // registered. If so, the broker can't have dropped out of tp's ISR after it started.
-func (c *knownCluster) justStarted(id int32, tp model.TopicPartition) bool {
+func (c *knownCluster) unchangedSinceStart(id int32, tp model.TopicPartition) bool {
 	if c.facts.Written == nil {
 		return false
 	}
@@ -33,10 +33,10 @@ func (c *knownCluster) justStarted(id int32, tp model.TopicPartition) bool {
 	return stateWrittenAt < c.znodes.RegisteredAt(id) && c.znodes.IsNewlyRegistered(id)
 }
 
-// awaitsRole reports whether a newly registered broker may still be waiting for the controller before
+// awaitsFirstLeaderAndIsr reports whether a newly registered broker may still be waiting for the controller before
 // it serves tp. A broker loads its logs before it registers, but serves them only after handling
 // its first LeaderAndIsr request.
-func (c *knownCluster) awaitsRole(id int32, tp model.TopicPartition) bool {
+func (c *knownCluster) awaitsFirstLeaderAndIsr(id int32, tp model.TopicPartition) bool {
 	log, _ := c.answers().Log(id, tp) // zero if the broker has reported no log for tp
 	if !log.Unserved || c.facts.Created == nil || !c.znodes.IsNewlyRegistered(id) {
 		return false

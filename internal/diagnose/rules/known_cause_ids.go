@@ -9,12 +9,12 @@ import (
 // This file names a broker as the root cause of a finding. A finding refers to its root cause by an ID, such
 // as "broker:2", which it stores in Finding.Because. A report then lists it under that cause.
 
-// downBrokerRoot returns the ID of the root cause "the broker is down".
-func downBrokerRoot(broker int32) string { return "broker:" + strconv.Itoa(int(broker)) }
+// downBrokerCauseID returns the ID of the root cause "the broker is down".
+func downBrokerCauseID(broker int32) string { return "broker:" + strconv.Itoa(int(broker)) }
 
-// firstDownBrokerAsCause returns the root cause ID for the first of the brokers that is down, or "" if
+// firstDownBrokerCauseID returns the root cause ID for the first of the brokers that is down, or "" if
 // none is known to be down.
-func (c *knownCluster) firstDownBrokerAsCause(brokers []int32) string {
+func (c *knownCluster) firstDownBrokerCauseID(brokers []int32) string {
 	if c.view.KRaft {
 		return "" // brokers in KRaft mode don't register in ZooKeeper
 	}
@@ -22,23 +22,23 @@ func (c *knownCluster) firstDownBrokerAsCause(brokers []int32) string {
 	for _, broker := range brokers {
 		isValidID := broker >= 0
 		if isValidID && !c.view.IsLiveOrShuttingDown(broker) {
-			return downBrokerRoot(broker)
+			return downBrokerCauseID(broker)
 		}
 	}
 	return ""
 }
 
-// firstOfflineRoot returns the ID of a root cause for which tp's replica on one of the brokers is offline, or
+// firstOfflineCauseID returns the ID of a root cause for which tp's replica on one of the brokers is offline, or
 // "" if there is none. It prefers a broker that is down, then a failed log directory, and then a broker that
 // is registered but not working.
-func (c *knownCluster) firstOfflineRoot(tp model.TopicPartition, brokers []int32) string {
-	if causeID := c.firstDownBrokerAsCause(brokers); causeID != "" {
+func (c *knownCluster) firstOfflineCauseID(tp model.TopicPartition, brokers []int32) string {
+	if causeID := c.firstDownBrokerCauseID(brokers); causeID != "" {
 		return causeID
 	}
 	for _, broker := range brokers {
 		if c.view.OnOfflineDir(broker, tp) || c.mayBeOnFailedDir(broker, tp) {
-			return logDirRoot(broker)
+			return failedLogDirCauseID(broker)
 		}
 	}
-	return c.firstFaultRoot(brokers...)
+	return c.firstFaultRootCause(brokers...)
 }

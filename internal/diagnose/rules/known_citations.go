@@ -20,7 +20,7 @@ func (c *knownCluster) citeZnode(path, ifExists, ifMissing string) finding.Evide
 		return pasteEvidence("%s", ifExists)
 	}
 
-	info := c.lookup(path)
+	info := c.lookupZnode(path)
 	hasVersion := info.Exists && info.Version != nil
 	switch {
 	case info.Err != "" && !hasVersion:

@@ -44,18 +44,18 @@ func (c *knownCluster) brokerFault(id int32) Kind {
 	return ""
 }
 
-// firstFaultRoot returns the ID of the root cause (see Finding.Because) for the first of the given
+// firstFaultRootCause returns the ID of the root cause (see Finding.Because) for the first of the given
 // brokers that has a fault, or "" if none has.
-func (c *knownCluster) firstFaultRoot(ids ...int32) string {
+func (c *knownCluster) firstFaultRootCause(ids ...int32) string {
 	for _, id := range ids {
 		fault := c.brokerFault(id)
 		if fault == BrokerMetadataStale {
 			// Blame the controller if it has missed the broker's restart. Otherwise blame the finding
 			// about the stale metadata, which may cover several brokers.
-			return cmp.Or(c.missedReturnRoot(id), rootOf(fault, c.staleReportedUnder(id)))
+			return cmp.Or(c.missedRestartRootCause(id), brokerProblemCauseID(fault, c.brokerOfStaleFinding(id)))
 		}
 		if fault != "" {
-			return rootOf(fault, id)
+			return brokerProblemCauseID(fault, id)
 		}
 	}
 	return ""
@@ -71,27 +71,27 @@ func (c *knownCluster) hungOrFirewalled(id int32) bool {
 	return c.condition(id) == state.BrokerSilent && c.answer(id).ConnectTimedOut()
 }
 
-// hearsController reports whether the broker's responses show that the controller's requests reach it.
-func (c *knownCluster) hearsController(id int32) bool {
+// hearsFromController reports whether the broker's responses show that the controller's requests reach it.
+func (c *knownCluster) hearsFromController(id int32) bool {
 	return c.condition(id) == state.BrokerUp && c.answers().Knows(id, state.AboutLeaders)
 }
 
 // wasSeenToStop reports whether a broker was seen to stop but is still registered.
 func (c *knownCluster) wasSeenToStop(id int32) bool { return slices.Contains(c.facts.Stopped, id) }
 
-// mayLead returns an assessment of whether the broker is healthy enough to lead partitions.
-func (c *knownCluster) mayLead(id int32) state.Fitness {
+// fitnessToLead returns an assessment of whether the broker is healthy enough to lead partitions.
+func (c *knownCluster) fitnessToLead(id int32) state.Fitness {
 	return c.znodes.MayLead(id)
 }
 
-// objection returns the reason that the broker must not become tp's leader, or "" if there is none.
-func (c *knownCluster) objection(tp model.TopicPartition, id int32) string {
+// whyUnfitToLead returns the reason that the broker must not become tp's leader, or "" if there is none.
+func (c *knownCluster) whyUnfitToLead(tp model.TopicPartition, id int32) string {
 	return c.znodes.ReplicaMayLead(tp, id).Objection()
 }
 
-// cannotHandOver returns the partitions that would block a broker's controlled shutdown because it
+// partitionsBlockingShutdown returns the partitions that would block a broker's controlled shutdown because it
 // leads them and no other replica is in sync. Kafka: KafkaController.doControlledShutdown.
-func (c *knownCluster) cannotHandOver(id int32) (partitions []model.TopicPartition) {
+func (c *knownCluster) partitionsBlockingShutdown(id int32) (partitions []model.TopicPartition) {
 	for tp, p := range partitionsNotBeingDeleted(c.view) {
 		if p.Leader() == id && len(p.Assignment.Replicas) > 1 && len(p.ISR()) == 1 {
 			partitions = append(partitions, tp)

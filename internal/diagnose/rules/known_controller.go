@@ -14,7 +14,7 @@ import (
 
 // classifyController returns the kind of finding that explains why the cluster has no working
 // controller. It returns "" if the controller is working or its condition is unknown. Other code calls
-// controllerTrouble, which caches the result.
+// controllerProblem, which caches the result.
 func (c *knownCluster) classifyController() Kind {
 	// With the controller's in-memory state at hand, there is no need to infer its condition from znodes.
 	if c.knows(state.ControllerMemory) || !c.knows(state.ControllerID) {
@@ -86,10 +86,10 @@ func (c *knownCluster) Patience() state.Patience {
 	return c.znodes.Backlog().Patience()
 }
 
-// IfControllerFails returns a caveat for the advice to wait for a new controller, or "" if no new
+// ControllerLoopCaveat returns a caveat for the advice to wait for a new controller, or "" if no new
 // controller is in its grace period. The caveat tells the operator how to notice that controllers keep
 // failing, in which case waiting would never end.
-func (c *knownCluster) IfControllerFails() string {
+func (c *knownCluster) ControllerLoopCaveat() string {
 	controller := c.controllerStatus()
 	if !c.znodes.Backlog().HasInheritedWork() || controller.Epoch < 0 || c.isOwnController(controller.ID) {
 		return ""
@@ -98,22 +98,22 @@ func (c *knownCluster) IfControllerFails() string {
 		controller.Epoch, controller.ID, controllerLog)
 }
 
-// idleControllerRoot returns the ID of the root cause (see Finding.Because) for work that the controller
+// idleControllerRootCause returns the ID of the root cause (see Finding.Because) for work that the controller
 // has left undone, or "" if no finding blames the controller.
-func (c *knownCluster) idleControllerRoot() string {
-	switch kind := c.controllerTrouble(); kind {
+func (c *knownCluster) idleControllerRootCause() string {
+	switch kind := c.controllerProblem(); kind {
 	case ControllerNotDraining, ControllerNotReacting, ControllerZnodeEdited:
-		return rootOf(kind, c.controllerStatus().ID)
+		return brokerProblemCauseID(kind, c.controllerStatus().ID)
 	}
 	return ""
 }
 
-// missedReturnRoot returns the result of idleControllerRoot if the controller has yet to handle the
+// missedRestartRootCause returns the result of idleControllerRootCause if the controller has yet to handle the
 // broker's restart, and "" otherwise.
-func (c *knownCluster) missedReturnRoot(id int32) string {
+func (c *knownCluster) missedRestartRootCause(id int32) string {
 	handleRestart := state.TaskID{Kind: state.HandleReturn, Broker: id}
-	if c.statusOf(handleRestart) == state.NotPending {
+	if c.taskStatus(handleRestart) == state.NotPending {
 		return ""
 	}
-	return c.idleControllerRoot()
+	return c.idleControllerRootCause()
 }

@@ -32,9 +32,9 @@ func describeController(controller model.ControllerStatus) string {
 	return fmt.Sprintf("broker %d is the controller", controller.ID)
 }
 
-// successor returns the broker that has taken over as controller while kstate's own controller, whose
+// succeedingController returns the broker that has taken over as controller while kstate's own controller, whose
 // status is given, still considers itself active.
-func (c *knownCluster) successor(own model.ControllerStatus) (id int32, ok bool) {
+func (c *knownCluster) succeedingController(own model.ControllerStatus) (id int32, ok bool) {
 	controllerZnode, exists := c.readZnode(znode.ControllerPath)
 	epochZnode, _ := c.readZnode(znode.ControllerEpochPath)
 	if !own.Self || !exists {
@@ -75,9 +75,9 @@ func (c *knownCluster) startupBlockerText(bad *state.ZnodeError) string {
 		"If the current controller is working, don't restart it until you have fixed this", culprit)
 }
 
-// missedWithout maps the path of a znode to what a controller misses if it loses its watch on it. The
+// missedWithoutWatch maps the path of a znode to what a controller misses if it loses its watch on it. The
 // phrases complete "the controller won't notice ...".
-var missedWithout = map[string]string{
+var missedWithoutWatch = map[string]string{
 	znode.DeleteTopicsPath:            "topic deletion requests",
 	znode.TopicsPath:                  "new topics",
 	znode.BrokerIDsPath:               "brokers starting or stopping",

@@ -35,8 +35,8 @@ func deletionMemoryOf(shown *frame.Frame) deletionMemory {
 	}
 
 	if shown.Controller.Self {
-		m.isIdle = !hasWork(shown)
-		m.confirmed = confirmedInQueue(shown)
+		m.isIdle = !ownControllerHasWork(shown)
+		m.confirmed = deletionsConfirmedInQueue(shown)
 	} else {
 		// The inferred state lags behind the znodes, so it takes a long silence to show idleness.
 		showsPresent := shown.Past == nil

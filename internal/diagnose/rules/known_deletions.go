@@ -53,11 +53,11 @@ func (c *knownCluster) cannotElect(tp model.TopicPartition) bool {
 
 	// The controller must be able to update the state znode. An ACL or a later controller epoch prevents that.
 	aclDenies := c.znodes.Writers(znode.TopicPartitionStatePath(tp)) != nil
-	if aclDenies || c.doubtfulWriters(tp) != nil {
+	if aclDenies || c.unverifiedStateWriters(tp) != nil {
 		return true
 	}
 	p := c.view.Partition(tp)
-	return p != nil && c.fromLaterEpoch(p)
+	return p != nil && c.hasStateFromLaterEpoch(p)
 }
 
 // queuedWithoutRequest returns the sorted topics that the controller will delete even though their
@@ -150,9 +150,9 @@ func (c *knownCluster) needsCancelling(topic string) bool {
 	return c.halfDeleted()[topic] == state.Yes || c.doubtfulOutages()[topic]
 }
 
-// cancelNeedsElection reports whether cancelling topic's deletion would leave a partition offline until the
+// cancellationNeedsElection reports whether cancelling topic's deletion would leave a partition offline until the
 // operator elects a leader.
-func (c *knownCluster) cancelNeedsElection(topic string) bool {
+func (c *knownCluster) cancellationNeedsElection(topic string) bool {
 	for n := range c.view.Topic(topic).Partitions() {
 		if c.cancellationOf(model.TP(topic, n)).NeedsElection() {
 			return true

@@ -127,7 +127,7 @@ func TestDeletionPastDeadBrokerStillWaitsForFailedLogDir(t *testing.T) {
 
 	checker := rig.checker().WithBlockers(blockers)
 	explanation := mustExplain(t, checker, model.TopicSubject, "t")
-	checkList(t, "BlockedBy", explanation.BlockedBy, logDirRoot(2))
+	checkList(t, "BlockedBy", explanation.BlockedBy, failedLogDirCauseID(2))
 }
 
 // Broker 2 is named long before model.SilentAfter, but doesn't count as a blocker until then.
@@ -172,13 +172,13 @@ func TestStartingBrokerOfWithdrawnDeletionLosesRecords(t *testing.T) {
 		Data: znode.EncodePartitionState(model.LeaderIsrAndControllerEpoch{LeaderAndIsr: offline}),
 	})
 	checker := OfCluster(cluster).WithBlockers(BlockersOf(cluster, rig.currentFrame(), noEarlierBlockers))
-	checkList(t, "brokers whose start awaits a query", checker.bringBack([]int32{3}).postponed, 3)
+	checkList(t, "brokers whose start awaits a query", checker.startSafely([]int32{3}).postponedStarts, 3)
 
 	// This adds the harm of any deletion that the plan would let the controller finish.
-	plan := checker.withCostOfQueuedDeletions(start(3))
+	plan := checker.withQueuedDeletionPrecautions(start(3))
 
 	if plan.harm < finding.LosesRecords {
-		t.Errorf("%s: got harm %d, want at least LosesRecords (%d)", plan.Words(), plan.harm, finding.LosesRecords)
+		t.Errorf("%s: got harm %d, want at least LosesRecords (%d)", plan.Sentence(), plan.harm, finding.LosesRecords)
 	}
 }
 

@@ -56,17 +56,17 @@ func (c *knownCluster) hasDeletedReplica(reported *state.ReportedPartition, isr 
 	return false
 }
 
-// isCredible reports whether the leader and ISR reported by the brokers can be trusted. It returns
+// isReportCredible reports whether the leader and ISR reported by the brokers can be trusted. It returns
 // false if the ISR contains a deleted replica, which shows that the controller derived the state
 // from a restored backup.
-func (c *knownCluster) isCredible(reported *state.ReportedPartition) bool {
+func (c *knownCluster) isReportCredible(reported *state.ReportedPartition) bool {
 	return !c.hasDeletedReplica(reported, reported.ISR)
 }
 
-// servedAnyway reports whether the brokers still appear to be serving tp, whatever its state znode says.
+// isServedDespiteZnode reports whether the brokers still appear to be serving tp, whatever its state znode says.
 // Either they haven't heard of the stored state, or it was rolled back and they have kept their leader.
-func (c *knownCluster) servedAnyway(tp model.TopicPartition) bool {
-	if c.servedAsBefore(tp) {
+func (c *knownCluster) isServedDespiteZnode(tp model.TopicPartition) bool {
+	if c.isServedFromOlderState(tp) {
 		return true
 	}
 
@@ -76,21 +76,21 @@ func (c *knownCluster) servedAnyway(tp model.TopicPartition) bool {
 		return false
 	}
 	reported := &rolledBack[i]
-	return reported.Leader != model.NoLeader && c.isCredible(reported)
+	return reported.Leader != model.NoLeader && c.isReportCredible(reported)
 }
 
 func compareReportedPartition(reported state.ReportedPartition, tp model.TopicPartition) int {
 	return reported.TopicPartition().Compare(tp)
 }
 
-// servedAsBefore reports whether no broker has heard of tp's stored state, and the older state that they
+// isServedFromOlderState reports whether no broker has heard of tp's stored state, and the older state that they
 // report still works. Clients are then unaffected by the stored state.
-func (c *knownCluster) servedAsBefore(tp model.TopicPartition) bool {
+func (c *knownCluster) isServedFromOlderState(tp model.TopicPartition) bool {
 	if !c.znodes.IsDisputed(tp) {
 		return false
 	}
 	reported := c.disputeOf(tp)
-	if !c.areBehind(reported) || reported.Leader == model.NoLeader {
+	if !c.brokersAreBehindZnode(reported) || reported.Leader == model.NoLeader {
 		return false
 	}
 
@@ -103,9 +103,9 @@ func (c *knownCluster) servedAsBefore(tp model.TopicPartition) bool {
 	return len(reported.ISR) >= int(minISR)
 }
 
-// areBehind reports whether the brokers' metadata is older than the partition's state znode. Either somebody has
+// brokersAreBehindZnode reports whether the brokers' metadata is older than the partition's state znode. Either somebody has
 // raised the leader epoch by hand, or the controller reaches none of the brokers.
-func (c *knownCluster) areBehind(reported *state.ReportedPartition) bool {
+func (c *knownCluster) brokersAreBehindZnode(reported *state.ReportedPartition) bool {
 	if reported.Missing || reported.Epoch == state.Unknown {
 		return false // the brokers don't know the partition, or are too old to report its epoch
 	}
@@ -113,8 +113,8 @@ func (c *knownCluster) areBehind(reported *state.ReportedPartition) bool {
 	return reported.Epoch < stored.LeaderEpoch
 }
 
-// predatesController reports whether tp's state is known to have been written before the controller took over.
-func (c *knownCluster) predatesController(tp model.TopicPartition) bool {
+// statePredatesController reports whether tp's state is known to have been written before the controller took over.
+func (c *knownCluster) statePredatesController(tp model.TopicPartition) bool {
 	if c.facts.Written == nil {
 		return false
 	}

@@ -22,7 +22,7 @@ func (c *knownCluster) whyNoLeaderIsElected(tp model.TopicPartition) (descriptio
 	}
 
 	// The ACL may keep it out.
-	if writers := text.Printable(strings.Join(c.doubtfulWriters(tp), ", ")); writers != "" {
+	if writers := text.Printable(strings.Join(c.unverifiedStateWriters(tp), ", ")); writers != "" {
 		description = fmt.Sprintf("only %s may write its state; "+
 			"unless the brokers authenticate as that identity, the controller cannot elect a leader", writers)
 		return description, c.stateACLEvidence(tp, writers)
@@ -36,7 +36,7 @@ func (c *knownCluster) whyNoLeaderIsElected(tp model.TopicPartition) (descriptio
 		return description, []finding.Evidence{configEvidence, c.stateEvidence(culprit)}
 	}
 
-	if election := c.elected(tp, model.OfflineStrategy); election != nil {
+	if election := c.electionOutcome(tp, model.OfflineStrategy); election != nil {
 		return fmt.Sprintf("broker %d could lead it but has not been elected", election.Leader), nil
 	}
 	return "a leader could be elected, but the controller has not elected one", nil
@@ -48,9 +48,9 @@ func (c *knownCluster) stateACLEvidence(tp model.TopicPartition, writers string)
 	return []finding.Evidence{c.citeZnode(path, "its ACL lets only "+writers+" write", "")}
 }
 
-// doubtfulWriters returns the identities that may write the state znode of an offline partition, if kstate
+// unverifiedStateWriters returns the identities that may write the state znode of an offline partition, if kstate
 // can't tell whether the brokers are among them. Otherwise it returns nil.
-func (c *knownCluster) doubtfulWriters(tp model.TopicPartition) []string {
+func (c *knownCluster) unverifiedStateWriters(tp model.TopicPartition) []string {
 	if c.view.PartitionState(tp) != model.OfflinePartition {
 		return nil
 	}

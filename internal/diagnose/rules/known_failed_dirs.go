@@ -13,8 +13,8 @@ import (
 // that some directory has failed. To learn which replicas it held, kstate needs the broker's response to a
 // query about its logs.
 
-// inSyncWithDirFailure returns the members of tp's ISR whose replicas may be in a failed log directory.
-func (c *knownCluster) inSyncWithDirFailure(tp model.TopicPartition) (ids []int32) {
+// isrMaybeOnFailedDirs returns the members of tp's ISR whose replicas may be in a failed log directory.
+func (c *knownCluster) isrMaybeOnFailedDirs(tp model.TopicPartition) (ids []int32) {
 	for _, id := range c.view.Partition(tp).ISR() {
 		if c.mayBeOnFailedDir(id, tp) {
 			ids = append(ids, id)
@@ -26,7 +26,7 @@ func (c *knownCluster) inSyncWithDirFailure(tp model.TopicPartition) (ids []int3
 // mayBeOnFailedDir reports whether the broker's replica of tp may be in a failed log directory,
 // although it isn't known to be offline.
 func (c *knownCluster) mayBeOnFailedDir(id int32, tp model.TopicPartition) bool {
-	hasSuspectDir := c.hasUnlocatedDirFailure(id) || c.lacksLogBesideFailedDir(id, tp)
+	hasSuspectDir := c.hasUnidentifiedFailedDir(id) || c.hasFailedDirAndNoLog(id, tp)
 	if !hasSuspectDir {
 		return false
 	}
@@ -36,16 +36,16 @@ func (c *knownCluster) mayBeOnFailedDir(id int32, tp model.TopicPartition) bool 
 	return p.Leader() == model.NoLeader || !slices.Contains(p.ISR(), id)
 }
 
-// hasUnlocatedDirFailure reports whether a broker has reported a failed log directory and it is
+// hasUnidentifiedFailedDir reports whether a broker has reported a failed log directory and it is
 // unknown which replicas the directory held.
-func (c *knownCluster) hasUnlocatedDirFailure(id int32) bool {
+func (c *knownCluster) hasUnidentifiedFailedDir(id int32) bool {
 	return c.znodes.ReportedFailedDir(id) && !c.answers().Knows(id, state.AboutLogs)
 }
 
-// lacksLogBesideFailedDir reports whether a broker has a failed log directory, and no log for tp in its
+// hasFailedDirAndNoLog reports whether a broker has a failed log directory, and no log for tp in its
 // working ones. The controller doesn't always learn that such a replica is offline, for example while a
 // reassignment is adding it.
-func (c *knownCluster) lacksLogBesideFailedDir(id int32, tp model.TopicPartition) bool {
+func (c *knownCluster) hasFailedDirAndNoLog(id int32, tp model.TopicPartition) bool {
 	response := c.answer(id)
 	if response == nil || !response.HasFailedDir() {
 		return false

@@ -107,8 +107,8 @@ func (c *knownCluster) FindingsOf(kinds ...Kind) []finding.Finding {
 	return pass.findings
 }
 
-// firstOf runs the rules of the given kinds on the whole cluster and returns their first finding, or nil.
-func (c *knownCluster) firstOf(kinds ...Kind) *finding.Finding {
+// firstFindingOf runs the rules of the given kinds on the whole cluster and returns their first finding, or nil.
+func (c *knownCluster) firstFindingOf(kinds ...Kind) *finding.Finding {
 	return First(c.FindingsOf(kinds...), kinds...)
 }
 
@@ -122,16 +122,16 @@ func (c *knownCluster) findingsIgnoringDeletion(tp model.TopicPartition, p *mode
 	return pass.result()
 }
 
-// Reached reports whether f, which was found in an earlier state of the cluster, has been fixed in this
+// HasResolved reports whether f, which was found in an earlier state of the cluster, has been fixed in this
 // one. Unless f's rule has a test of its own, that means that the finding no longer occurs.
-func (c *knownCluster) Reached(f *finding.Finding) bool {
+func (c *knownCluster) HasResolved(f *finding.Finding) bool {
 	rule := Of(f)
 	if rule.IsFixed != nil {
 		return rule.IsFixed(c, f)
 	}
 
 	// Run the rule only once, however many of its findings the caller asks about.
-	keyOf := func(f *finding.Finding) string { return subjectOf(f) + " " + f.Path }
+	keyOf := func(f *finding.Finding) string { return findingSubjectName(f) + " " + f.Path }
 	occurs := c.findingKeys[rule.Kind]
 	if occurs == nil {
 		occurs = map[string]bool{}

@@ -34,9 +34,9 @@ func (c *knownCluster) flappingReplicas() flappingPartitions {
 	return byFollower
 }
 
-// droppedBy returns the broker that leads all of the follower's flapping partitions, or model.NoLeader
+// leaderThatDrops returns the broker that leads all of the follower's flapping partitions, or model.NoLeader
 // if no single broker does. It also returns the other followers that flap only behind that leader.
-func (c *knownCluster) droppedBy(follower int32, flapping flappingPartitions) (leader int32, others []int32) {
+func (c *knownCluster) leaderThatDrops(follower int32, flapping flappingPartitions) (leader int32, others []int32) {
 	leader = c.sharedLeader(flapping[follower])
 	hasBecomeLeader := leader == follower // since it last dropped out
 	if leader == model.NoLeader || hasBecomeLeader {
@@ -56,15 +56,15 @@ func (c *knownCluster) isInCrashLoop(id int32) bool {
 	return isDown && c.znodes.Flaps().Registrations[id] > 0
 }
 
-// flapRoot returns the ID of the root cause (see Finding.Because) if the broker or its replica of tp
+// flappingRootCause returns the ID of the root cause (see Finding.Because) if the broker or its replica of tp
 // flaps, and "" otherwise.
-func (c *knownCluster) flapRoot(tp model.TopicPartition, id int32) string {
+func (c *knownCluster) flappingRootCause(tp model.TopicPartition, id int32) string {
 	flaps := c.znodes.Flaps()
 	switch {
 	case flaps.Registrations[id] > 0:
-		return rootOf(BrokerFlapping, id)
+		return brokerProblemCauseID(BrokerFlapping, id)
 	case flaps.ISRExits[model.Replica{TopicPartition: tp, Broker: id}] > 0:
-		return rootOf(ReplicaFlapping, id)
+		return brokerProblemCauseID(ReplicaFlapping, id)
 	}
 	return ""
 }

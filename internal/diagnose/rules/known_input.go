@@ -28,21 +28,21 @@ type Memory struct {
 
 // input holds the data that a Checker reads.
 type input struct {
-	view     *model.View // the brokers, topics and partitions
-	role     model.ControllerStatus
-	settings state.Settings // looks up the effective value of a topic's config
-	known    state.Coverage // records which facts couldn't be read
-	reader   znodeReader
+	view           *model.View // the brokers, topics and partitions
+	controllerInfo model.ControllerStatus
+	settings       state.Settings // looks up the effective value of a topic's config
+	known          state.Coverage // records which facts couldn't be read
+	reader         znodeReader
 
 	// znodes holds what was learned by reading all of ZooKeeper and querying the brokers. It is never nil:
 	// in a Checker from OfMemory, it is an empty cluster that has only the broker configs.
 	znodes *state.Cluster
 
 	// These are copied from Memory. They are zero in a Checker from OfCluster.
-	onStandby bool
-	channels  []model.Channel
-	now       int64
-	queued    int
+	onStandby    bool
+	channels     []model.Channel
+	now          int64
+	queuedEvents int
 }
 
 // knows reports whether the given facts are known for the cluster as a whole. They may still be
@@ -54,16 +54,16 @@ func (in *input) knows(facts state.Facts) bool {
 }
 
 // controllerStatus returns the controller's ID and status.
-func (in *input) controllerStatus() model.ControllerStatus { return in.role }
+func (in *input) controllerStatus() model.ControllerStatus { return in.controllerInfo }
 
 // releases returns the range of Kafka releases that the brokers may be running.
 func (in *input) releases() model.ReleaseRange { return in.znodes.Releases() }
 
-// predates24 reports whether the controller is known to be older than Kafka 2.4.
-func (in *input) predates24() bool { return in.znodes.Predates24() }
+// predatesKafka24 reports whether the controller is known to be older than Kafka 2.4.
+func (in *input) predatesKafka24() bool { return in.znodes.Predates24() }
 
-// parseProtocol returns the inter-broker protocol version, or that of Kafka 3.9 if the config is invalid.
-func (in *input) parseProtocol() model.InterBrokerProtocol {
+// interBrokerProtocol returns the inter-broker protocol version, or that of Kafka 3.9 if the config is invalid.
+func (in *input) interBrokerProtocol() model.InterBrokerProtocol {
 	if ibp, err := in.znodes.Config().Protocol(); err == nil {
 		return ibp
 	}
@@ -82,7 +82,7 @@ func (in *input) brokerTraits() engine.BrokerTraits {
 // allowsUnclean reports whether the topic allows unclean leader election. A topic without a config of its
 // own gets the default of the broker that is the controller.
 func (in *input) allowsUnclean(topic string) bool {
-	return in.settings.AllowsUnclean(topic, in.role.ID)
+	return in.settings.AllowsUnclean(topic, in.controllerInfo.ID)
 }
 
 // deleteEnabled reports whether topic deletion is enabled.

@@ -86,17 +86,17 @@ func (c *knownCluster) internalReplicationFactor(topic string) (factor int, know
 	return factor, err == nil
 }
 
-// IfDeleted describes the consequences of deleting one of Kafka's internal topics. It returns ""
+// EffectOfDeletion describes the consequences of deleting one of Kafka's internal topics. It returns ""
 // for other topics.
-func IfDeleted(topic string) string { return internalTopics[topic].effectOfDeletion }
+func EffectOfDeletion(topic string) string { return internalTopics[topic].effectOfDeletion }
 
-// IfDamaged describes the consequences of losing records from one of Kafka's internal topics. It
+// EffectOfLostRecords describes the consequences of losing records from one of Kafka's internal topics. It
 // returns "" for other topics.
-func IfDamaged(topic string) string { return internalTopics[topic].effectOfLostRecords }
+func EffectOfLostRecords(topic string) string { return internalTopics[topic].effectOfLostRecords }
 
-// IfUnwritable describes how clients would be affected if n partitions of the internal topic t
+// EffectOfUnwritable describes how clients would be affected if n partitions of the internal topic t
 // stopped accepting writes.
-func IfUnwritable(t *model.Topic, n int) string {
+func EffectOfUnwritable(t *model.Topic, n int) string {
 	info := internalTopics[t.Name]
 	return fmt.Sprintf("%s will then be without a working coordinator and %s",
 		info.shareOfClients(n, t), info.effectOfNoCoordinator)

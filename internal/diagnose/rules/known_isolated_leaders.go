@@ -21,7 +21,7 @@ func (c *knownCluster) findIsolatedLeaders() map[int32]bool {
 
 		// Replicas that a reassignment is adding are expected to lag.
 		leader := p.Leader()
-		for _, follower := range model.Without(c.catchingUp(tp, p), p.Assignment.Adding) {
+		for _, follower := range model.Without(c.laggingReplicas(tp, p), p.Assignment.Adding) {
 			if len(p.ISR()) > 1 {
 				hasInSyncFollower[leader] = true
 			}

@@ -131,8 +131,8 @@ func (c *knownCluster) justWonCleanElection(tp model.TopicPartition, leader int3
 	endOffset, _ := c.znodes.LogEnd(leader, tp)
 
 	// An unclean election leaves the leader alone in the ISR.
-	wasClean := len(c.view.Partition(tp).ISR()) != 1 || !c.mayBeUnclean(tp.Topic)
-	return endOffset > 0 && wasClean && c.mayBeInTransit(tp)
+	wasClean := len(c.view.Partition(tp).ISR()) != 1 || !c.mayAllowUncleanElection(tp.Topic)
+	return endOffset > 0 && wasClean && c.isStateUpdateRecent(tp)
 }
 
 // replicasWithLongerLog returns the replicas of tp whose logs are known to be longer than leader's.

@@ -19,9 +19,9 @@ import (
 // reason that a broker rejects its partitions.
 func (c *knownCluster) hasTopicID(topic string) bool { return !c.view.Topic(topic).ID.IsZero() }
 
-// oldLogCause returns a cause that suggests why broker id isn't serving tp even though it is an
+// unservedLogCause returns a cause that suggests why broker id isn't serving tp even though it is an
 // assigned replica and has a log.
-func (c *knownCluster) oldLogCause(id int32, tp model.TopicPartition, log state.Log) finding.Cause {
+func (c *knownCluster) unservedLogCause(id int32, tp model.TopicPartition, log state.Log) finding.Cause {
 	description := "its log may belong to an earlier topic with this name, " +
 		"or the controller has not told the broker about this replica"
 	if c.hasTopicID(tp.Topic) {
@@ -36,8 +36,8 @@ func (c *knownCluster) oldLogCause(id int32, tp model.TopicPartition, log state.
 	}
 }
 
-// dirOf returns the path of the log directory that holds log, or "" if it is unknown.
-func dirOf(answer *state.BrokerAnswer, log state.Log) string {
+// logDirPath returns the path of the log directory that holds log, or "" if it is unknown.
+func logDirPath(answer *state.BrokerAnswer, log state.Log) string {
 	if log.Dir == state.Unknown {
 		return ""
 	}
@@ -50,7 +50,7 @@ func dirOf(answer *state.BrokerAnswer, log state.Log) string {
 func (c *knownCluster) describeLog(id int32, log state.Log) string {
 	var parts []string
 	if log.Bytes != state.Unknown {
-		parts = append(parts, text.ByteSize(log.Bytes)+" in "+dirOf(c.answer(id), log))
+		parts = append(parts, text.ByteSize(log.Bytes)+" in "+logDirPath(c.answer(id), log))
 	}
 	if log.End != state.Unknown {
 		parts = append(parts, fmt.Sprintf("ending at offset %d", log.End))
@@ -73,7 +73,7 @@ func (c *knownCluster) logsOnDisk(topic string) (logs []finding.LogOnDisk) {
 			logs = append(logs, finding.LogOnDisk{
 				Partition: model.TP(topic, log.Partition).String(),
 				Broker:    id,
-				Dir:       dirOf(answer, log),
+				Dir:       logDirPath(answer, log),
 				Bytes:     log.Bytes,
 			})
 		}
@@ -93,10 +93,10 @@ func (c *knownCluster) queriedBeforeDeletion(topic string) bool {
 	return queriedAt < request.Stat.Mtime
 }
 
-// logsMayRemain returns a warning that a topic's logs may remain on the brokers after its leftover
+// remainingLogsWarning returns a warning that a topic's logs may remain on the brokers after its leftover
 // znodes are removed. The controller never deletes the logs of a topic whose assignment is gone. It
 // returns "" if every broker has reported having no logs for the topic.
-func (c *knownCluster) logsMayRemain(topic string) string {
+func (c *knownCluster) remainingLogsWarning(topic string) string {
 	mayHaveLogs := func(id int32) bool {
 		listedItsLogs := c.answers().Knows(id, state.AboutLogs)
 		return !listedItsLogs || len(c.answers().Brokers[id].Logs[topic]) > 0

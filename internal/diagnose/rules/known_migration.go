@@ -8,8 +8,8 @@ import (
 // This file tells how far a migration to KRaft has progressed, mostly from the /migration znode in which
 // the KRaft controllers record their progress.
 
-// dualWrite reports whether a KRaft controller is in charge and is keeping the znodes up to date.
-func (c *knownCluster) dualWrite() bool {
+// inDualWriteMode reports whether a KRaft controller is in charge and is keeping the znodes up to date.
+func (c *knownCluster) inDualWriteMode() bool {
 	return c.view.KRaft && c.znodes.Config().DualWrite
 }
 
@@ -40,8 +40,8 @@ const (
 	awaitingBrokers                           // the KRaft controllers are waiting for the brokers to register
 )
 
-// migrationState returns the stage of a KRaft migration according to /migration, along with a description.
-func (c *knownCluster) migrationState() (stage migrationStage, description string) {
+// classifyMigrationZnode returns the stage of a KRaft migration according to /migration, along with a description.
+func (c *knownCluster) classifyMigrationZnode() (stage migrationStage, description string) {
 	z, ok := c.readZnode(znode.MigrationPath)
 	if !ok {
 		return otherStage, "/migration exists, but kstate cannot read how far the KRaft migration has progressed"
@@ -61,7 +61,7 @@ func (c *knownCluster) migrationState() (stage migrationStage, description strin
 		migration.KRaftControllerEpoch < 0 &&
 		migration.KRaftMetadataOffset < 0
 	switch {
-	case c.dualWrite():
+	case c.inDualWriteMode():
 		return otherStage, "/migration exists, because a migration to KRaft is under way"
 	case c.hasLeftoverMigration():
 		return otherStage, "/migration exists, although no KRaft controller owns the cluster"

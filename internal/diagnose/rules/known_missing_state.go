@@ -9,8 +9,8 @@ import (
 // This file works out why a partition has no state znode. The controller normally creates that znode when
 // it first sees the topic, and retries whenever a broker starts or stops.
 
-// whyNotCreated describes why tp has no state znode.
-func (c *knownCluster) whyNotCreated(tp model.TopicPartition) string {
+// whyNoStateZnode describes why tp has no state znode.
+func (c *knownCluster) whyNoStateZnode(tp model.TopicPartition) string {
 	if c.view.IsQueued(tp.Topic) {
 		return "its state znode does not exist, and nothing will create it while the topic is marked for deletion"
 	}
@@ -18,7 +18,7 @@ func (c *knownCluster) whyNotCreated(tp model.TopicPartition) string {
 		return "it was added to its topic, and the controller has not created its state znode yet"
 	}
 
-	switch c.leftover(tp) {
+	switch c.leftoverData(tp) {
 	case state.LostState:
 		return c.whyStateZnodeIsLost(tp)
 	case state.EarlierTopic:
@@ -33,10 +33,10 @@ func (c *knownCluster) whyNotCreated(tp model.TopicPartition) string {
 	return "its state znode does not exist"
 }
 
-// leftover classifies the data that brokers probably still hold for a partition with no usable state znode.
+// leftoverData classifies the data that brokers probably still hold for a partition with no usable state znode.
 // The data belongs either to this partition, whose state znode was removed or damaged (state.LostState), or
 // to an earlier topic with the same name (state.EarlierTopic).
-func (c *knownCluster) leftover(tp model.TopicPartition) state.Leftover {
+func (c *knownCluster) leftoverData(tp model.TopicPartition) state.Leftover {
 	return c.znodes.Leftover(tp)
 }
 
@@ -45,7 +45,7 @@ func (c *knownCluster) whyStateZnodeIsLost(tp model.TopicPartition) string {
 	switch {
 	case c.znodes.ReplacesRemovedTopic(tp.Topic):
 		return "its topic was removed by hand and recreated, and the controller probably still remembers the old one"
-	case c.mayBeNew(tp):
+	case c.mayBeUninitialized(tp):
 		return "its state znode does not exist, nor do those of the topic's other partitions. " +
 			"Either the controller never wrote them or they were removed by hand"
 	default:
@@ -54,9 +54,9 @@ func (c *knownCluster) whyStateZnodeIsLost(tp model.TopicPartition) string {
 	}
 }
 
-// mayBeNew reports whether tp may never have been initialized. It returns true if the topic has no
+// mayBeUninitialized reports whether tp may never have been initialized. It returns true if the topic has no
 // partition znodes and no live replica is known to have a log.
-func (c *knownCluster) mayBeNew(tp model.TopicPartition) bool {
+func (c *knownCluster) mayBeUninitialized(tp model.TopicPartition) bool {
 	snapshot := c.facts.Snapshot
 	if snapshot == nil || snapshot.Znodes.Find(znode.TopicPartitionsPath(tp.Topic)) != nil {
 		return false
@@ -76,8 +76,8 @@ func (c *knownCluster) overlooksStateZnode(tp model.TopicPartition) bool {
 	if !c.knows(state.ControllerMemory) {
 		return false
 	}
-	canElectLeader := c.elected(tp, model.OfflineStrategy) != nil
-	return canElectLeader && c.lookup(znode.TopicPartitionStatePath(tp)).Exists
+	canElectLeader := c.electionOutcome(tp, model.OfflineStrategy) != nil
+	return canElectLeader && c.lookupZnode(znode.TopicPartitionStatePath(tp)).Exists
 }
 
 // earlierTopicHarm explains why moving the controller doesn't repair a recreated topic.

@@ -11,34 +11,34 @@ import (
 
 // This file tells what a running partition reassignment is waiting for, and how throttles affect it.
 
-// A moveStage identifies what a reassignment is waiting for.
-type moveStage uint8
+// A reassignmentStage identifies what a reassignment is waiting for.
+type reassignmentStage uint8
 
 const (
-	emptyTarget    moveStage = iota // the target assignment has no replicas
-	withoutLeader                   // there is no leader to replicate from
-	targetsOffline                  // the offline target replicas must come back
-	targetsLagging                  // the lagging target replicas must catch up
-	targetsInSync                   // all targets are in sync, and the controller has yet to notice
+	emptyTarget    reassignmentStage = iota // the target assignment has no replicas
+	withoutLeader                           // there is no leader to replicate from
+	targetsOffline                          // the offline target replicas must come back
+	targetsLagging                          // the lagging target replicas must catch up
+	targetsInSync                           // all targets are in sync, and the controller has yet to notice
 )
 
-// A move describes the progress of a partition's reassignment.
-type move struct {
-	stage     moveStage
-	offline   []int32 // target replicas that are out of sync and offline
-	lagging   []int32 // target replicas that are out of sync but online
-	addedDown []int32 // new replicas whose brokers are not live
+// A reassignmentStatus describes the progress of a partition's reassignment.
+type reassignmentStatus struct {
+	stage         reassignmentStage
+	offline       []int32 // target replicas that are out of sync and offline
+	lagging       []int32 // target replicas that are out of sync but online
+	addingNotLive []int32 // new replicas whose brokers are not live
 
 	// blocked lists the lagging replicas that won't catch up by waiting. It is set only in stage targetsLagging.
 	blocked []int32
 }
 
-// moveOf returns the progress of p's reassignment.
-func (c *knownCluster) moveOf(tp model.TopicPartition, p *model.Partition) move {
+// reassignmentStatusOf returns the progress of p's reassignment.
+func (c *knownCluster) reassignmentStatusOf(tp model.TopicPartition, p *model.Partition) reassignmentStatus {
 	const includeShuttingDown = false
 	targets := p.Assignment.Target()
 
-	status := move{addedDown: slices.DeleteFunc(slices.Clone(p.Assignment.Adding), c.view.IsLive)}
+	status := reassignmentStatus{addingNotLive: slices.DeleteFunc(slices.Clone(p.Assignment.Adding), c.view.IsLive)}
 	for _, id := range model.Without(targets, p.ISR()) {
 		if c.view.IsReplicaOnline(id, tp, includeShuttingDown) {
 			status.lagging = append(status.lagging, id)
@@ -72,8 +72,8 @@ func (c *knownCluster) blockedFollowers(tp model.TopicPartition, p *model.Partit
 	})
 }
 
-// describeBlock returns a clause that says why one of the blockedFollowers isn't catching up.
-func (c *knownCluster) describeBlock(tp model.TopicPartition, p *model.Partition, id int32) string {
+// whyFollowerIsBlocked returns a clause that says why one of the blockedFollowers isn't catching up.
+func (c *knownCluster) whyFollowerIsBlocked(tp model.TopicPartition, p *model.Partition, id int32) string {
 	return c.describeObstacle(c.obstacleOf(tp, p, id), tp, p)
 }
 
@@ -86,11 +86,11 @@ func (c *knownCluster) throttleEvidence(tp model.TopicPartition, p *model.Partit
 	return c.rateLimitEvidence(tp, limits)
 }
 
-// mayEndThrottled reports whether a throttled reassignment is likely to finish with the throttle in place.
+// mayFinishDespiteThrottle reports whether a throttled reassignment is likely to finish with the throttle in place.
 // That is the case if the lagging replicas are catching up or have caught up. If the reassignment's age is
 // known, as on a live cluster, it is also assumed of one that is recent or whose progress is unknown.
-func (c *knownCluster) mayEndThrottled(tp model.TopicPartition, lagging []int32) bool {
-	progress := c.Progress(tp, lagging)
+func (c *knownCluster) mayFinishDespiteThrottle(tp model.TopicPartition, lagging []int32) bool {
+	progress := c.ReplicationProgress(tp, lagging)
 	if progress != nil {
 		isCatchingUp := progress.SecondsLeft != nil
 		if isCatchingUp || progress.BytesCopied == progress.BytesTotal {
@@ -115,17 +115,17 @@ func (c *knownCluster) timeSinceReassignmentBegan(topic string) (age time.Durati
 	return c.znodes.Age(c.facts.Written(znode.TopicPath(topic)))
 }
 
-// throttledTooHard reports whether a throttle is slowing the followers so much that waiting for them is poor
+// isThrottleTooLow reports whether a throttle is slowing the followers so much that waiting for them is poor
 // advice. It returns true if catching up will take over a day, or over an hour with a throttle below 1 MB/s.
 // The limits are generous because a large reassignment may be meant to take hours.
-func (c *knownCluster) throttledTooHard(tp model.TopicPartition, p *model.Partition, followers ...int32) bool {
+func (c *knownCluster) isThrottleTooLow(tp model.TopicPartition, p *model.Partition, followers ...int32) bool {
 	const (
 		secondsPerHour    = 3600
 		secondsPerDay     = 24 * secondsPerHour
 		lowBytesPerSecond = 1_000_000
 	)
 
-	progress := c.Progress(tp, followers)
+	progress := c.ReplicationProgress(tp, followers)
 	if progress == nil {
 		return false
 	}
@@ -141,10 +141,10 @@ func (c *knownCluster) throttledTooHard(tp model.TopicPartition, p *model.Partit
 			// Followers that aren't gaining on the leader have no estimate. They need at least the time
 			// that the missing bytes take at the throttled rate.
 			missingPerFollower := (progress.BytesTotal - progress.BytesCopied) / int64(len(followers))
-			secondsLeft = missingPerFollower / max(limit.rate, 1)
+			secondsLeft = missingPerFollower / max(limit.bytesPerSecond, 1)
 		}
 
-		isLowRate := limit.rate < lowBytesPerSecond
+		isLowRate := limit.bytesPerSecond < lowBytesPerSecond
 		if secondsLeft > secondsPerDay || (isLowRate && secondsLeft > secondsPerHour) {
 			return true
 		}
@@ -152,9 +152,9 @@ func (c *knownCluster) throttledTooHard(tp model.TopicPartition, p *model.Partit
 	return false
 }
 
-// onlyTargetOf returns the partitions that are being reassigned to a dead broker, if the broker has no other
+// reassignmentsToUnusedBroker returns the partitions that are being reassigned to a dead broker, if the broker has no other
 // replicas. That suggests that it may never have been started. Otherwise the result is nil.
-func (c *knownCluster) onlyTargetOf(id int32) []model.TopicPartition {
+func (c *knownCluster) reassignmentsToUnusedBroker(id int32) []model.TopicPartition {
 	// Skip the scan if there are too few reassignments to account for all the broker's replicas.
 	replicaCount := c.view.Hosts(id)
 	if replicaCount > c.view.ReassigningCount() {

@@ -7,8 +7,8 @@ import (
 	"kstate/model"
 )
 
-// nearShown limits the brokers that similarNames suggests, and the names suggested from pasted tool output.
-const nearShown = 5
+// maxSuggestedNames limits the brokers that similarNames suggests, and the names suggested from pasted tool output.
+const maxSuggestedNames = 5
 
 // similarNames returns existing names to suggest when the user asks about a subject that doesn't exist,
 // such as a misspelled topic.
@@ -28,7 +28,7 @@ func (c *knownCluster) similarNames(s model.Subject) []string {
 		for _, b := range c.view.Brokers() {
 			names = append(names, model.Subject{Kind: model.BrokerSubject, Broker: b.ID}.Name())
 		}
-		return names[:min(len(names), nearShown)]
+		return names[:min(len(names), maxSuggestedNames)]
 	}
 	return nil
 }

@@ -13,8 +13,8 @@ import (
 // state.NoLiveIsrMember, and notOnlineCause turns that keyword into a finding.Cause: a sentence with its evidence.
 // In these sentences, "it" is the partition.
 
-// topicIsMarked is the text of the cause for state.TopicDeleting.
-const topicIsMarked = "its topic is marked for deletion"
+// topicMarkedForDeletionText is the text of the cause for state.TopicDeleting.
+const topicMarkedForDeletionText = "its topic is marked for deletion"
 
 // notOnlineCause returns the cause for one of the keywords that state.Why gives for tp.
 func (c *knownCluster) notOnlineCause(tp model.TopicPartition, p *model.Partition, keyword string) finding.Cause {
@@ -44,7 +44,7 @@ func (c *knownCluster) notOnlineCause(tp model.TopicPartition, p *model.Partitio
 	case state.UncleanElectionDisabled:
 		return c.uncleanDisabledCause(tp)
 	case state.TopicDeleting:
-		return newBlockingCause(keyword, topicIsMarked, c.markerEvidence(tp.Topic))
+		return newBlockingCause(keyword, topicMarkedForDeletionText, c.markerEvidence(tp.Topic))
 	default:
 		return newBlockingCause(keyword, "", c.stateEvidence(tp))
 	}
@@ -61,7 +61,7 @@ func (c *knownCluster) noStateZnodeCause(tp model.TopicPartition) finding.Cause 
 		inMemory := memoryEvidence("partition %s is %s, without a leader", tp, c.view.PartitionState(tp))
 		evidence = append(evidence, inMemory)
 	}
-	return newBlockingCause(state.NoStateZnode, c.whyNotCreated(tp), evidence...)
+	return newBlockingCause(state.NoStateZnode, c.whyNoStateZnode(tp), evidence...)
 }
 
 func (c *knownCluster) noLiveReplicaCause(tp model.TopicPartition, p *model.Partition) finding.Cause {
@@ -119,7 +119,7 @@ func (c *knownCluster) missingElectionCause(tp model.TopicPartition) finding.Cau
 // uncleanDisabledCause returns the cause for a partition that only an unclean election could bring online.
 func (c *knownCluster) uncleanDisabledCause(tp model.TopicPartition) finding.Cause {
 	description := "its other replicas are not in sync, and unclean election is off"
-	if c.mayBeUnclean(tp.Topic) {
+	if c.mayAllowUncleanElection(tp.Topic) {
 		description = "its other replicas are not in sync, and unclean election is off by default (kstate can't see the actual setting)"
 	}
 	setting := c.settingEvidence(tp.Topic, c.controllerStatus().ID, model.UncleanSetting)
@@ -129,7 +129,7 @@ func (c *knownCluster) uncleanDisabledCause(tp model.TopicPartition) finding.Cau
 // cleanElectionBlockers returns the Cause.BlockedBy value for a partition that is waiting for an offline
 // replica that could win a clean election.
 func (c *knownCluster) cleanElectionBlockers(tp model.TopicPartition, p *model.Partition) []string {
-	blockedBy, _ := c.offlineEvidence(tp, c.cleanCandidates(p))
+	blockedBy, _ := c.offlineEvidence(tp, c.cleanElectionCandidates(p))
 	return blockedBy
 }
 
@@ -140,7 +140,7 @@ func (c *knownCluster) describeLostISR(isr []int32) string {
 			model.NameBrokers(isr))
 	}
 
-	if c.isrIsOnlyOffline(isr) {
+	if c.isrHasRegisteredBroker(isr) {
 		if len(isr) == 1 {
 			return fmt.Sprintf("its only in-sync replica, on broker %d, is offline", isr[0])
 		}
@@ -154,9 +154,9 @@ func (c *knownCluster) describeLostISR(isr []int32) string {
 	return fmt.Sprintf("its in-sync replicas are on %s, which are all %s", model.NameBrokers(isr), absence)
 }
 
-// isrIsOnlyOffline reports whether at least one broker in isr is registered and none has an unparsable
+// isrHasRegisteredBroker reports whether at least one broker in isr is registered and none has an unparsable
 // registration. In that case, dead brokers can't be the only reason that the ISR is unavailable.
-func (c *knownCluster) isrIsOnlyOffline(isr []int32) bool {
+func (c *knownCluster) isrHasRegisteredBroker(isr []int32) bool {
 	return slices.ContainsFunc(isr, c.view.IsLiveOrShuttingDown) &&
 		!slices.ContainsFunc(isr, c.hasUnparsableRegistration)
 }

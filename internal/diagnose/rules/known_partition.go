@@ -10,7 +10,7 @@ import (
 
 // This file answers questions about one partition: why it isn't online, and what an election would do.
 // state.Why returns a keyword, such as state.NoLiveIsrMember, for each reason that a partition isn't
-// online. Several often apply at once, and rootKeyword picks the most fundamental one.
+// online. Several often apply at once, and mainOfflineKeyword picks the most fundamental one.
 
 // keywordsByPrecedence orders the keywords of state.Why so that causes come before their consequences.
 var keywordsByPrecedence = []string{
@@ -38,9 +38,9 @@ func (c *knownCluster) offlineKeywords(tp model.TopicPartition) []string {
 	})
 }
 
-// rootKeyword returns the keyword for the most fundamental reason that tp isn't online. It returns ""
+// mainOfflineKeyword returns the keyword for the most fundamental reason that tp isn't online. It returns ""
 // if there is none, which can happen between two controller steps.
-func (c *knownCluster) rootKeyword(tp model.TopicPartition) string {
+func (c *knownCluster) mainOfflineKeyword(tp model.TopicPartition) string {
 	keywords := c.offlineKeywords(tp)
 	for _, keyword := range keywordsByPrecedence {
 		if slices.Contains(keywords, keyword) {
@@ -51,7 +51,7 @@ func (c *knownCluster) rootKeyword(tp model.TopicPartition) string {
 }
 
 // whyNotOnline briefly describes the main reason that a partition isn't online, given the keyword
-// that rootKeyword returned for it.
+// that mainOfflineKeyword returned for it.
 func (c *knownCluster) whyNotOnline(tp model.TopicPartition, p *model.Partition, keyword string) string {
 	if keyword == "" {
 		return "the controller has not determined its state"
@@ -61,7 +61,7 @@ func (c *knownCluster) whyNotOnline(tp model.TopicPartition, p *model.Partition,
 	// without the cost of collecting its evidence.
 	switch keyword {
 	case state.NoStateZnode:
-		return c.whyNotCreated(tp)
+		return c.whyNoStateZnode(tp)
 	case state.NoLiveIsrMember:
 		// notOnlineCause has a different text for a topic that may be partly deleted.
 		mayBePartlyDeleted := len(c.halfDeleted()) > 0 || c.doubtfulOutages()[tp.Topic]
@@ -72,24 +72,24 @@ func (c *knownCluster) whyNotOnline(tp model.TopicPartition, p *model.Partition,
 	return c.notOnlineCause(tp, p, keyword).Text
 }
 
-// preview returns the result that an election with the given strategy would have for tp.
-func (c *knownCluster) preview(tp model.TopicPartition, strategy model.Strategy) *model.PreviewResult {
+// previewElection returns the result that an election with the given strategy would have for tp.
+func (c *knownCluster) previewElection(tp model.TopicPartition, strategy model.Strategy) *model.PreviewResult {
 	allowsUnclean := func(topic string) (bool, error) { return c.allowsUnclean(topic), nil }
 	results := engine.Preview(c.view, c.protocol(), strategy, []model.TopicPartition{tp}, allowsUnclean)
 	return &results[0]
 }
 
-// elected returns the outcome that an election would have for tp, or nil if it would elect no leader.
-func (c *knownCluster) elected(tp model.TopicPartition, strategy model.Strategy) *model.Verdict {
-	if result := c.preview(tp, strategy); result.Verdict.New != nil {
+// electionOutcome returns the outcome that an election would have for tp, or nil if it would elect no leader.
+func (c *knownCluster) electionOutcome(tp model.TopicPartition, strategy model.Strategy) *model.Verdict {
+	if result := c.previewElection(tp, strategy); result.Verdict.New != nil {
 		return &result.Verdict
 	}
 	return nil
 }
 
-// cleanCandidates returns the brokers that could lead p after a clean election if they were up. These are
+// cleanElectionCandidates returns the brokers that could lead p after a clean election if they were up. These are
 // its in-sync replicas, or all its replicas if it has never had a leader.
-func (c *knownCluster) cleanCandidates(p *model.Partition) (ids []int32) {
+func (c *knownCluster) cleanElectionCandidates(p *model.Partition) (ids []int32) {
 	for _, id := range p.Assignment.Replicas {
 		isEligible := p.Leadership == nil || slices.Contains(p.Leadership.ISR, id)
 		if isEligible && !slices.Contains(ids, id) {
@@ -116,9 +116,9 @@ func (c *knownCluster) writeObstacle(tp model.TopicPartition, p *model.Partition
 	return c.minISR.TakesWrites(c.view, tp, p).Obstacle
 }
 
-// fromLaterEpoch reports whether p's state was written in a later controller epoch, which prevents
+// hasStateFromLaterEpoch reports whether p's state was written in a later controller epoch, which prevents
 // the current controller from changing it.
-func (c *knownCluster) fromLaterEpoch(p *model.Partition) bool {
+func (c *knownCluster) hasStateFromLaterEpoch(p *model.Partition) bool {
 	return p.Leadership != nil && p.Leadership.ControllerEpoch > c.view.Epoch && !c.epochUnknown()
 }
 

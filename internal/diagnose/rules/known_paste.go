@@ -35,7 +35,7 @@ func (c *knownCluster) findTopicsWithoutISRs() map[string]bool {
 // deadBrokersExplainEmptyISRs reports whether the topic's ISRs could look empty because its brokers are dead.
 // Older Kafka releases leave dead brokers out of the ISRs that they report.
 func (c *knownCluster) deadBrokersExplainEmptyISRs(topic string) bool {
-	down := c.downOf(c.topicHosts(topic))
+	down := c.downBrokersAmong(c.topicHosts(topic))
 	if c.view.BrokersUnknown {
 		// The paste doesn't list the live brokers, so these may only seem to be down. One dead broker is
 		// plausible, but several are not.
@@ -53,9 +53,9 @@ func hasAnyLeaderOrISR(t *model.Topic) bool {
 	return false
 }
 
-// mayBeMoving reports whether a partition that looks under-replicated in a paste may really be undergoing a
+// mayHideReassignment reports whether a partition that looks under-replicated in a paste may really be undergoing a
 // reassignment. That is possible if its ISR is at least as large as the topic's usual replication factor.
-func (c *knownCluster) mayBeMoving(tp model.TopicPartition, p *model.Partition) bool {
+func (c *knownCluster) mayHideReassignment(tp model.TopicPartition, p *model.Partition) bool {
 	if !c.isPastedOutput() || !p.IsUnderReplicated() || p.Reassigning {
 		return false
 	}
@@ -64,7 +64,7 @@ func (c *knownCluster) mayBeMoving(tp model.TopicPartition, p *model.Partition) 
 	if !t.ID.IsZero() {
 		return false // a tool that is new enough to show topic IDs also shows reassignments
 	}
-	return len(p.ISR()) >= c.usualReplicas()[t.Name]
+	return len(p.ISR()) >= c.usualReplicaCounts()[t.Name]
 }
 
 // countUsualReplicas estimates each topic's normal replication factor, not counting replicas added

@@ -13,10 +13,10 @@ import (
 // This file estimates how far followers have got in copying a partition and how long the rest will take,
 // from the log sizes that the brokers reported.
 
-// Progress is like measureProgress, but keeps the estimate of the time left only for a reassignment or
+// ReplicationProgress is like measureProgress, but keeps the estimate of the time left only for a reassignment or
 // throttled replication. In other cases, two closely spaced samples can't show whether a follower is catching
 // up: slow followers receive records in bursts, and retention shrinks the leader's log.
-func (c *knownCluster) Progress(tp model.TopicPartition, followers []int32) *finding.CopyProgress {
+func (c *knownCluster) ReplicationProgress(tp model.TopicPartition, followers []int32) *finding.CopyProgress {
 	progress := c.measureProgress(tp, followers)
 	if progress == nil {
 		return nil
@@ -39,7 +39,7 @@ func (c *knownCluster) measureProgress(tp model.TopicPartition, followers []int3
 	if p == nil || !p.IsOnline() || len(followers) == 0 {
 		return nil
 	}
-	leaderLog, known := c.sizedLog(p.Leader(), tp)
+	leaderLog, known := c.logWithKnownSize(p.Leader(), tp)
 	if !known {
 		return nil
 	}
@@ -48,7 +48,7 @@ func (c *knownCluster) measureProgress(tp model.TopicPartition, followers []int3
 	var recordsBehind int64
 	var secondsLeft float64
 	for _, id := range followers {
-		followerLog, known := c.sizedLog(id, tp)
+		followerLog, known := c.logWithKnownSize(id, tp)
 		if !known {
 			return nil
 		}
@@ -83,9 +83,9 @@ func copiedBytes(leader, follower state.Log) int64 {
 	return min(follower.Bytes, leader.Bytes)
 }
 
-// sizedLog returns a broker's log for tp and reports whether its size is known. A new replica that
+// logWithKnownSize returns a broker's log for tp and reports whether its size is known. A new replica that
 // has no log yet counts as empty.
-func (c *knownCluster) sizedLog(id int32, tp model.TopicPartition) (log state.Log, known bool) {
+func (c *knownCluster) logWithKnownSize(id int32, tp model.TopicPartition) (log state.Log, known bool) {
 	if c.answer(id) == nil || !c.answers().Knows(id, state.AboutLogs) || c.view.OnOfflineDir(id, tp) {
 		return state.Log{}, false
 	}
@@ -131,7 +131,7 @@ func (c *knownCluster) throttledFetchRate(r model.Replica, missingBytes int64) (
 
 	rate = math.Inf(1)
 	for _, limit := range limits {
-		rate = min(rate, float64(limit.rate)*c.shareOfThrottle(limit, missingBytes))
+		rate = min(rate, float64(limit.bytesPerSecond)*c.shareOfThrottle(limit, missingBytes))
 	}
 	return rate, true
 }
@@ -159,9 +159,9 @@ func (c *knownCluster) shareOfThrottle(limit rateLimit, missingBytes int64) floa
 func (c *knownCluster) measureThrottleBacklogs() map[throttleID][]int64 {
 	backlogs := map[throttleID][]int64{}
 	for tp, p := range partitionsNotBeingDeleted(c.view) {
-		for _, id := range c.catchingUp(tp, p) {
-			leaderLog, _ := c.sizedLog(p.Leader(), tp)
-			followerLog, _ := c.sizedLog(id, tp)
+		for _, id := range c.laggingReplicas(tp, p) {
+			leaderLog, _ := c.logWithKnownSize(p.Leader(), tp)
+			followerLog, _ := c.logWithKnownSize(id, tp)
 			missingBytes := leaderLog.Bytes - copiedBytes(leaderLog, followerLog)
 
 			for _, limit := range c.rateLimits(tp, p.Leader(), id) {
@@ -173,9 +173,9 @@ func (c *knownCluster) measureThrottleBacklogs() map[throttleID][]int64 {
 	return backlogs
 }
 
-// catchingUp returns the replicas of an online partition that are online but out of sync, excluding
+// laggingReplicas returns the replicas of an online partition that are online but out of sync, excluding
 // observers.
-func (c *knownCluster) catchingUp(tp model.TopicPartition, p *model.Partition) []int32 {
+func (c *knownCluster) laggingReplicas(tp model.TopicPartition, p *model.Partition) []int32 {
 	if !p.IsOnline() {
 		return nil
 	}

@@ -11,10 +11,10 @@ import (
 // use. kstate doesn't know a broker's exact release, only the range that fits its response: BrokerAnswer.Oldest
 // to BrokerAnswer.Newest. Both are expressed as protocol versions, so they can be compared with a protocol.
 
-// protocolTooNewFor reports whether the sending broker's inter-broker protocol version is too new
+// sendsTooNewProtocol reports whether the sending broker's inter-broker protocol version is too new
 // for the receiving broker's Kafka release. Brokers derive their request versions from the
 // configured protocol instead of negotiating them. Kafka: MetadataVersion.fetchRequestVersion.
-func (c *knownCluster) protocolTooNewFor(sender, receiver int32) bool {
+func (c *knownCluster) sendsTooNewProtocol(sender, receiver int32) bool {
 	from, to := c.answer(sender), c.answer(receiver)
 	if from == nil || to == nil || to.Newest == model.NoIBP {
 		return false // a response is missing, or the receiver's release is unknown
@@ -30,20 +30,20 @@ func (c *knownCluster) protocolTooNewFor(sender, receiver int32) bool {
 	return protocol > to.Newest && !versionsAreHidden
 }
 
-// tooNewFor returns the brokers whose inter-broker protocol version is too new for oldBroker.
-func (c *knownCluster) tooNewFor(oldBroker int32) (ids []int32) {
+// brokersTooNewFor returns the brokers whose inter-broker protocol version is too new for oldBroker.
+func (c *knownCluster) brokersTooNewFor(oldBroker int32) (ids []int32) {
 	for _, id := range c.answers().IDs() {
-		if c.protocolTooNewFor(id, oldBroker) {
+		if c.sendsTooNewProtocol(id, oldBroker) {
 			ids = append(ids, id)
 		}
 	}
 	return ids
 }
 
-// tooOldFor returns the brokers whose release is too old for the protocol of any of the given brokers.
-func (c *knownCluster) tooOldFor(newBrokers []int32) (ids []int32) {
+// brokersTooOldFor returns the brokers whose release is too old for the protocol of any of the given brokers.
+func (c *knownCluster) brokersTooOldFor(newBrokers []int32) (ids []int32) {
 	for _, id := range c.answers().IDs() {
-		if overlap(c.tooNewFor(id), newBrokers) {
+		if overlap(c.brokersTooNewFor(id), newBrokers) {
 			ids = append(ids, id)
 		}
 	}
@@ -68,22 +68,22 @@ func (c *knownCluster) tooOldToReplicate(p *model.Partition, follower int32) (ol
 	leader := p.Leader()
 	controller := c.controllerStatus().ID
 	switch {
-	case c.protocolTooNewFor(follower, leader):
+	case c.sendsTooNewProtocol(follower, leader):
 		return leader, true // it can't parse the follower's fetch requests
-	case c.protocolTooNewFor(controller, follower):
+	case c.sendsTooNewProtocol(controller, follower):
 		return follower, true // it can't parse the controller's requests
 	default:
 		return 0, false
 	}
 }
 
-// protocolText describes the mismatch between oldBroker's release and the other brokers' protocol.
+// describeProtocolMismatch describes the mismatch between oldBroker's release and the other brokers' protocol.
 // At least one broker's protocol must be too new for oldBroker.
-func (c *knownCluster) protocolText(oldBroker int32) string {
+func (c *knownCluster) describeProtocolMismatch(oldBroker int32) string {
 	answer := c.answer(oldBroker)
 	releases := model.ReleaseRange{Oldest: answer.Oldest, Newest: answer.Newest}
 
-	newBrokers := c.tooNewFor(oldBroker)
+	newBrokers := c.brokersTooNewFor(oldBroker)
 	protocol := c.answer(newBrokers[0]).Settings[config.Protocol]
 	return fmt.Sprintf("broker %d's release (%s) is too old for %s=%s on %s",
 		oldBroker, releases, config.Protocol, protocol, model.NameBrokers(newBrokers))

@@ -13,26 +13,26 @@ import (
 type refusalReason uint8
 
 const (
-	requestNotApplied refusalReason = iota // nothing more specific is known
-	electionNotHeard                       // the broker's metadata is stale
-	outdatedISR                            // the controller's ISR probably comes from a restored backup
-	stillStarting                          // the broker may be waiting for its first LeaderAndIsr request
-	oldLog                                 // the broker has a log that it doesn't count as its replica
-	failedLogDir                           // the replica's log directory has failed
-	higherLeaderEpoch                      // the broker's leader epoch is ahead of the state znode's
-	onlyBusy                               // the election is too recent to tell
+	requestNotApplied     refusalReason = iota // nothing more specific is known
+	notNotifiedOfElection                      // the broker's metadata is stale
+	outdatedISR                                // the controller's ISR probably comes from a restored backup
+	stillStarting                              // the broker may be waiting for its first LeaderAndIsr request
+	logNotServed                               // the broker has a log that it doesn't count as its replica
+	failedLogDir                               // the replica's log directory has failed
+	higherLeaderEpoch                          // the broker's leader epoch is ahead of the state znode's
+	recentlyElected                            // the election is too recent to tell
 )
 
-// refusalTexts describes each reason, except for oldLog, whose text depends on the topic.
+// refusalTexts describes each reason, except for logNotServed, whose text depends on the topic.
 var refusalTexts = map[refusalReason]string{
-	requestNotApplied: "it has not applied the controller's request",
-	electionNotHeard:  "it has not been notified of its election",
-	outdatedISR:       "the controller has an outdated ISR",
-	stillStarting:     "it has only just registered and may still be starting",
-	failedLogDir:      "its log directory has failed",
+	requestNotApplied:     "it has not applied the controller's request",
+	notNotifiedOfElection: "it has not been notified of its election",
+	outdatedISR:           "the controller has an outdated ISR",
+	stillStarting:         "it has only just registered and may still be starting",
+	failedLogDir:          "its log directory has failed",
 	higherLeaderEpoch: "the broker is ignoring the controller because it remembers a higher leader epoch " +
 		"than the state znode, which was recreated or restored from a backup",
-	onlyBusy: "it was elected only seconds ago and may just be busy",
+	recentlyElected: "it was elected only seconds ago and may just be busy",
 }
 
 // whyRefused determines why broker id rejects requests for a partition that it should be leading.
@@ -42,9 +42,9 @@ func (c *knownCluster) whyRefused(id int32, refusal *state.Refusal) (refusalReas
 	evidence := []finding.Evidence{brokerSays(id, "a consumer of %s gets %s", tp, refusal.Code)}
 
 	reason := c.classifyRefusal(id, refusal)
-	if reason == oldLog {
+	if reason == logNotServed {
 		log, _ := c.answers().Log(id, tp)
-		logCause := c.oldLogCause(id, tp, log)
+		logCause := c.unservedLogCause(id, tp, log)
 		return reason, finding.Cause{Text: logCause.Text, Evidence: append(evidence, logCause.Evidence...)}
 	}
 	return reason, finding.Cause{Text: refusalTexts[reason], Evidence: evidence}
@@ -57,20 +57,20 @@ func (c *knownCluster) classifyRefusal(id int32, refusal *state.Refusal) refusal
 
 	switch {
 	case c.znodes.IsStale(id):
-		return electionNotHeard
-	case c.znodes.IsDisputed(tp) && !c.isCredible(c.disputeOf(tp)):
+		return notNotifiedOfElection
+	case c.znodes.IsDisputed(tp) && !c.isReportCredible(c.disputeOf(tp)):
 		// All brokers disagree with ZooKeeper about tp, and the ISR that they report has a deleted replica.
 		return outdatedISR
-	case c.awaitsRole(id, tp):
+	case c.awaitsFirstLeaderAndIsr(id, tp):
 		return stillStarting
 	case hasLog && log.Unserved:
-		return oldLog
+		return logNotServed
 	case refusal.Code == model.ErrKafkaStorageError:
 		return failedLogDir
 	case refusal.Code == model.ErrFencedLeaderEpoch:
 		return higherLeaderEpoch
-	case c.mayBeInTransit(tp):
-		return onlyBusy
+	case c.isStateUpdateRecent(tp):
+		return recentlyElected
 	default:
 		return requestNotApplied
 	}

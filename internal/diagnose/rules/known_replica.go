@@ -31,23 +31,23 @@ func (c *knownCluster) onlineReplicas(tp model.TopicPartition) []int32 {
 	return slices.DeleteFunc(replicas, func(id int32) bool { return c.offlineReason(id, tp) != "" })
 }
 
-// inSyncIsUp reports whether tp has an online replica that could lead without losing records. If it
+// hasOnlineCleanCandidate reports whether tp has an online replica that could lead without losing records. If it
 // does, kstate never advises an unclean election.
-func (c *knownCluster) inSyncIsUp(tp model.TopicPartition) bool {
-	candidates := c.cleanCandidates(c.view.Partition(tp))
+func (c *knownCluster) hasOnlineCleanCandidate(tp model.TopicPartition) bool {
+	candidates := c.cleanElectionCandidates(c.view.Partition(tp))
 	return slices.ContainsFunc(candidates, func(id int32) bool { return c.offlineReason(id, tp) == "" })
 }
 
-// mayBeUnclean reports whether unclean leader election is enabled for the topic, or may be.
-func (c *knownCluster) mayBeUnclean(topic string) bool {
+// mayAllowUncleanElection reports whether unclean leader election is enabled for the topic, or may be.
+func (c *knownCluster) mayAllowUncleanElection(topic string) bool {
 	setting := c.znodes.Setting(model.UncleanSetting, topic, c.controllerStatus().ID)
 	isUnknown := setting.Missing != nil
 	return model.IsOn(setting.Value) || isUnknown
 }
 
-// downOf returns the brokers in ids that are down, sorted and without duplicates. It skips negative
+// downBrokersAmong returns the brokers in ids that are down, sorted and without duplicates. It skips negative
 // IDs, which can't be a broker's.
-func (c *knownCluster) downOf(ids []int32) []int32 {
+func (c *knownCluster) downBrokersAmong(ids []int32) []int32 {
 	down := slices.DeleteFunc(model.Distinct(ids), func(id int32) bool {
 		return id < 0 || c.view.IsLiveOrShuttingDown(id)
 	})
@@ -66,7 +66,7 @@ func (c *knownCluster) offlineCause(reason string, id int32) finding.Cause {
 			Kind:      reason,
 			Text:      fmt.Sprintf("broker %d has a failed log directory", id),
 			Blocking:  true,
-			BlockedBy: []string{logDirRoot(id)},
+			BlockedBy: []string{failedLogDirCauseID(id)},
 			Evidence:  []finding.Evidence{c.brokerEvidence(id), c.logDirEvidence(id)},
 		}
 
@@ -76,7 +76,7 @@ func (c *knownCluster) offlineCause(reason string, id int32) finding.Cause {
 			Kind:      reason,
 			Text:      fmt.Sprintf("broker %d is shutting down", id),
 			Blocking:  true,
-			BlockedBy: []string{downBrokerRoot(id)},
+			BlockedBy: []string{downBrokerCauseID(id)},
 			Evidence:  []finding.Evidence{c.brokerEvidence(id), request},
 		}
 
@@ -89,7 +89,7 @@ func (c *knownCluster) offlineCause(reason string, id int32) finding.Cause {
 			Kind:      reason,
 			Text:      c.describeDown(id),
 			Blocking:  true,
-			BlockedBy: []string{downBrokerRoot(id)},
+			BlockedBy: []string{downBrokerCauseID(id)},
 			Evidence:  []finding.Evidence{evidence},
 		}
 	}

@@ -9,16 +9,16 @@ import (
 // A replicationSummary describes the health of replication between brokers, judging by the ISRs of
 // the online partitions.
 type replicationSummary struct {
-	// synced holds the brokers that share an ISR with another broker.
-	synced map[int32]bool
+	// sharesISR holds the brokers that share an ISR with another broker.
+	sharesISR map[int32]bool
 
-	// behind counts each broker's replicas that are out of sync although the broker, its log
+	// unexplainedLags counts each broker's replicas that are out of sync although the broker, its log
 	// directory and the leader all work.
-	behind map[int32]int
+	unexplainedLags map[int32]int
 
-	// nobodyInSync is set if replication has failed across the cluster: no two brokers share an ISR,
+	// failedEverywhere is set if replication has failed across the cluster: no two brokers share an ISR,
 	// and every live broker has replicas that are out of sync for no known reason.
-	nobodyInSync bool
+	failedEverywhere bool
 }
 
 // measureReplication summarizes the ISRs of all online partitions that aren't being deleted.
@@ -56,9 +56,9 @@ func (c *knownCluster) measureReplication() *replicationSummary {
 	}
 
 	return &replicationSummary{
-		synced:       sharesISR,
-		behind:       unexplainedLags,
-		nobodyInSync: len(sharesISR) == 0 && c.isEveryBrokerLagging(unexplainedLags),
+		sharesISR:        sharesISR,
+		unexplainedLags:  unexplainedLags,
+		failedEverywhere: len(sharesISR) == 0 && c.isEveryBrokerLagging(unexplainedLags),
 	}
 }
 
@@ -75,14 +75,14 @@ func (c *knownCluster) isEveryBrokerLagging(lags map[int32]int) bool {
 	return len(live) > 1 && !slices.ContainsFunc(live, keepsUp)
 }
 
-// replicationRoot identifies a cluster-wide replication failure as the root cause of other findings, in
+// replicationCauseID identifies a cluster-wide replication failure as the root cause of other findings, in
 // their Because field.
-const replicationRoot = "replication"
+const replicationCauseID = "replication"
 
-// root returns replicationRoot if replication has failed across the cluster, and "" otherwise.
-func (s *replicationSummary) root() string {
-	if s.nobodyInSync {
-		return replicationRoot
+// rootCauseID returns replicationCauseID if replication has failed across the cluster, and "" otherwise.
+func (s *replicationSummary) rootCauseID() string {
+	if s.failedEverywhere {
+		return replicationCauseID
 	}
 	return ""
 }

@@ -8,9 +8,9 @@ import (
 // This file reads the two znodes under /admin in which tools request preferred leader elections and
 // reassignments from the controller.
 
-// requestedElection returns the partitions listed in /admin/preferred_replica_election and reports
+// readElectionRequest returns the partitions listed in /admin/preferred_replica_election and reports
 // whether the znode could be read. It returns an error if the znode's data is invalid.
-func (c *knownCluster) requestedElection() (partitions []model.TopicPartition, found bool, err error) {
+func (c *knownCluster) readElectionRequest() (partitions []model.TopicPartition, found bool, err error) {
 	z, found := c.readZnode(znode.PreferredReplicaElectionPath)
 	if !found {
 		return nil, false, nil
@@ -25,9 +25,9 @@ func (c *knownCluster) requestedElection() (partitions []model.TopicPartition, f
 	return partitions, true, znode.WhyNotJSON(z.Path, z.Data)
 }
 
-// findElecting returns the set of partitions listed in /admin/preferred_replica_election.
-func (c *knownCluster) findElecting() map[model.TopicPartition]bool {
-	partitions, _, _ := c.requestedElection() // the ElectionUnparsable rule reports any error
+// partitionsInElectionRequest returns the set of partitions listed in /admin/preferred_replica_election.
+func (c *knownCluster) partitionsInElectionRequest() map[model.TopicPartition]bool {
+	partitions, _, _ := c.readElectionRequest() // the ElectionUnparsable rule reports any error
 	requested := make(map[model.TopicPartition]bool, len(partitions))
 	for _, tp := range partitions {
 		requested[tp] = true
@@ -35,9 +35,9 @@ func (c *knownCluster) findElecting() map[model.TopicPartition]bool {
 	return requested
 }
 
-// requestedMoves returns the reassignments listed in /admin/reassign_partitions and reports whether
+// readReassignmentRequest returns the reassignments listed in /admin/reassign_partitions and reports whether
 // the znode could be read. It returns an error if the znode's data is invalid.
-func (c *knownCluster) requestedMoves() (list []znode.PartitionReassignment, found bool, err error) {
+func (c *knownCluster) readReassignmentRequest() (list []znode.PartitionReassignment, found bool, err error) {
 	z, found := c.readZnode(znode.ReassignPartitionsPath)
 	if !found {
 		return nil, false, nil
@@ -47,9 +47,9 @@ func (c *knownCluster) requestedMoves() (list []znode.PartitionReassignment, fou
 	return list, true, err
 }
 
-// findMovesRequested returns the set of partitions listed in /admin/reassign_partitions.
-func (c *knownCluster) findMovesRequested() map[model.TopicPartition]bool {
-	reassignments, _, _ := c.requestedMoves() // the ReassignmentUnparsable rule reports any error
+// partitionsInReassignmentRequest returns the set of partitions listed in /admin/reassign_partitions.
+func (c *knownCluster) partitionsInReassignmentRequest() map[model.TopicPartition]bool {
+	reassignments, _, _ := c.readReassignmentRequest() // the ReassignmentUnparsable rule reports any error
 	requested := make(map[model.TopicPartition]bool, len(reassignments))
 	for _, r := range reassignments {
 		requested[r.TopicPartition] = true
@@ -57,15 +57,15 @@ func (c *knownCluster) findMovesRequested() map[model.TopicPartition]bool {
 	return requested
 }
 
-// isMoving reports whether tp is being reassigned or has a pending reassignment request, which the
+// isOrWillBeReassigned reports whether tp is being reassigned or has a pending reassignment request, which the
 // next controller would start.
-func (c *knownCluster) isMoving(tp model.TopicPartition) bool {
+func (c *knownCluster) isOrWillBeReassigned(tp model.TopicPartition) bool {
 	return c.view.Assignment(tp).IsBeingReassigned() || c.movesRequested()[tp]
 }
 
-// isObsoleteEntry reports whether the entry for tp in /admin/reassign_partitions refers to a
+// isObsoleteReassignment reports whether the entry for tp in /admin/reassign_partitions refers to a
 // partition that no longer exists or has since been recreated.
-func (c *knownCluster) isObsoleteEntry(tp model.TopicPartition) bool {
+func (c *knownCluster) isObsoleteReassignment(tp model.TopicPartition) bool {
 	if c.view.Partition(tp) == nil {
 		return true
 	}

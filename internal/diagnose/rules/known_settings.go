@@ -56,9 +56,9 @@ type fatalSettings struct {
 	certainty engine.Certainty // how certain it is that they prevent a start
 }
 
-// fatalSettings returns those of a topic's invalid configs that are the most likely to prevent brokers
+// fatalSettingsOf returns those of a topic's invalid configs that are the most likely to prevent brokers
 // from starting. The caller must check the certainty, which may be engine.CertainlyNot.
-func (c *knownCluster) fatalSettings(topic string) fatalSettings {
+func (c *knownCluster) fatalSettingsOf(topic string) fatalSettings {
 	settings := c.topicSettings(topic)
 	if len(settings) == 0 {
 		return fatalSettings{}
@@ -74,22 +74,22 @@ func (c *knownCluster) fatalSettings(topic string) fatalSettings {
 	return fatalSettings{problems: slices.DeleteFunc(problems, isLessCertain), certainty: certainty}
 }
 
-// names returns the names of the invalid configs.
-func (f fatalSettings) names() (names []string) {
+// configNames returns the names of the invalid configs.
+func (f fatalSettings) configNames() (names []string) {
 	for _, p := range f.problems {
 		names = append(names, p.Setting)
 	}
 	return names
 }
 
-// correctionOf returns an instruction such as "correct retention.ms and segment.ms in /config/topics/orders".
-func (c *knownCluster) correctionOf(topic string, invalidKeys []string) string {
+// describeConfigCorrection returns an instruction such as "correct retention.ms and segment.ms in /config/topics/orders".
+func (c *knownCluster) describeConfigCorrection(topic string, invalidKeys []string) string {
 	return fmt.Sprintf("correct %s in %s", strings.Join(invalidKeys, " and "), znode.TopicConfigPath(topic))
 }
 
-// deletionFlaggedOff reports whether topic deletion is disabled by /topic_deletion_flag, a feature of
+// isDeletionDisabledByFlag reports whether topic deletion is disabled by /topic_deletion_flag, a feature of
 // LinkedIn's Kafka fork. kstate's own controller ignores this znode.
-func (c *knownCluster) deletionFlaggedOff() bool {
+func (c *knownCluster) isDeletionDisabledByFlag() bool {
 	enabled, decidedBy := c.znodes.DeletionSwitch()
 	return !enabled && decidedBy == znode.TopicDeletionFlagPath
 }

@@ -14,9 +14,9 @@ import (
 // For each broker, c.skew() counts the partitions that have it as their preferred replica. Before is
 // the current count. After is the count if each partition's replicas were put in the most even order.
 
-// skewText describes the two ends of the skew, as in "broker 1 is preferred for 40 partitions and
+// describeSkew describes the two ends of the skew, as in "broker 1 is preferred for 40 partitions and
 // broker 3 for 2".
-func (c *knownCluster) skewText() string {
+func (c *knownCluster) describeSkew() string {
 	overloaded, underloaded := c.skewExtremes()
 	return fmt.Sprintf("broker %d is preferred for %s and broker %d for %d",
 		overloaded.Broker, text.Plural(overloaded.Before, "partition"), underloaded.Broker, underloaded.Before)

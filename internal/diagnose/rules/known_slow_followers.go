@@ -42,11 +42,11 @@ func (c *knownCluster) findSlowFollowers() map[int32]*replicationStall {
 		}
 
 		slow[follower] = &replicationStall{
-			kind:           FollowerNotFetching,
-			connectionEnds: append([]int32{follower}, leaders...),
-			leader:         leaders[0],
-			merelySlow:     symptoms.fetchesTooSlowly,
-			caughtUp:       !symptoms.lacksRecords,
+			kind:             FollowerNotFetching,
+			connectionEnds:   append([]int32{follower}, leaders...),
+			leader:           leaders[0],
+			fetchesTooSlowly: symptoms.fetchesTooSlowly,
+			hasAllRecords:    !symptoms.lacksRecords,
 		}
 	}
 	return slow

@@ -27,7 +27,7 @@ func (c *knownCluster) isStale(id int32) bool {
 	}
 
 	// A broker can't be expected to have heard of a controller that isn't working.
-	controllerIsBroken := c.controllerTrouble() != ""
+	controllerIsBroken := c.controllerProblem() != ""
 	controllerIsSuspended := c.znodes.Timing().Supervised // kstate is the controller, and is idle or paused
 	return !controllerIsBroken && !controllerIsSuspended
 }
@@ -51,7 +51,7 @@ func (c *knownCluster) mayBeBusy(id int32) bool {
 	if slices.Contains(c.facts.LongStale, id) {
 		return false // the dashboard has seen it stay stale for BusyFor
 	}
-	if c.missedReturnRoot(id) != "" {
+	if c.missedRestartRootCause(id) != "" {
 		return false // the controller has failed to handle its restart
 	}
 
@@ -73,24 +73,24 @@ func (c *knownCluster) mayBeBusy(id int32) bool {
 	return true
 }
 
-// mayAwaitState reports whether the brokers' version of a partition may differ from its state znode only
+// mayBeAwaitingUpdate reports whether the brokers' version of a partition may differ from its state znode only
 // because they have yet to apply the controller's latest update.
-func (c *knownCluster) mayAwaitState(reported *state.ReportedPartition) bool {
+func (c *knownCluster) mayBeAwaitingUpdate(reported *state.ReportedPartition) bool {
 	tp := reported.TopicPartition()
 	inZnode := c.view.Leadership(tp)
 
 	missedNewEpoch := reported.Missing || reported.Epoch < inZnode.LeaderEpoch
 	// The ISR is all that can change within a leader epoch.
 	missedISRChange := reported.Epoch == inZnode.LeaderEpoch && reported.Leader == inZnode.Leader
-	return (missedNewEpoch || missedISRChange) && c.mayBeInTransit(tp)
+	return (missedNewEpoch || missedISRChange) && c.isStateUpdateRecent(tp)
 }
 
-// mayBeInTransit reports whether the controller wrote tp's state less than BusyFor ago, so that
+// isStateUpdateRecent reports whether the controller wrote tp's state less than BusyFor ago, so that
 // healthy brokers may not have applied it yet.
-func (c *knownCluster) mayBeInTransit(tp model.TopicPartition) bool {
+func (c *knownCluster) isStateUpdateRecent(tp model.TopicPartition) bool {
 	leadership := c.view.Leadership(tp)
 	writtenByThisController := leadership != nil && leadership.ControllerEpoch == c.view.Epoch
-	if c.facts.Written == nil || !writtenByThisController || c.controllerTrouble() != "" {
+	if c.facts.Written == nil || !writtenByThisController || c.controllerProblem() != "" {
 		return false
 	}
 
@@ -98,11 +98,11 @@ func (c *knownCluster) mayBeInTransit(tp model.TopicPartition) bool {
 	return known && age < BusyFor
 }
 
-// staleReportedUnder returns the broker whose finding reports the given broker's stale metadata. That
+// brokerOfStaleFinding returns the broker whose finding reports the given broker's stale metadata. That
 // is normally the broker itself. But if no broker has heard from the controller, the stale ones share a
 // single finding: the controller's if it is among them, and otherwise the first one's.
-func (c *knownCluster) staleReportedUnder(id int32) int32 {
-	sharing := slices.DeleteFunc(c.brokersIfAllIgnoreController(), func(id int32) bool { return !c.isStale(id) })
+func (c *knownCluster) brokerOfStaleFinding(id int32) int32 {
+	sharing := slices.DeleteFunc(c.brokersIfNoneHearsController(), func(id int32) bool { return !c.isStale(id) })
 	if !slices.Contains(sharing, id) {
 		return id
 	}
@@ -112,9 +112,9 @@ func (c *knownCluster) staleReportedUnder(id int32) int32 {
 	return sharing[0]
 }
 
-// brokersIfAllIgnoreController returns the responding brokers if it appears that none of them has heard
+// brokersIfNoneHearsController returns the responding brokers if it appears that none of them has heard
 // from the controller. Otherwise it returns nil.
-func (c *knownCluster) brokersIfAllIgnoreController() []int32 {
+func (c *knownCluster) brokersIfNoneHearsController() []int32 {
 	var unaware []int32     // the brokers that haven't heard from the controller
 	var misinformed []int32 // those of them that name another controller
 	for _, id := range c.answers().IDs() {

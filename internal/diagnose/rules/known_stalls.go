@@ -39,8 +39,8 @@ type replicationStall struct {
 	partitions []model.TopicPartition
 
 	// Only findSlowFollowers sets these, and never both.
-	merelySlow bool // one of the follower's logs is growing, so it hasn't stopped fetching
-	caughtUp   bool // the follower has all records, so leaders that can't update an ISR would look the same
+	fetchesTooSlowly bool // one of the follower's logs is growing, so it hasn't stopped fetching
+	hasAllRecords    bool // the follower has all records, so leaders that can't update an ISR would look the same
 }
 
 // leaders returns the leaders of the stalled partitions.
@@ -51,20 +51,20 @@ func (s *replicationStall) leaders() []int32 {
 	return []int32{s.leader}
 }
 
-// root returns the ID by which other findings name s as their root cause, or "" if s is nil.
-func (s *replicationStall) root() string {
+// rootCauseID returns the ID by which other findings name s as their root cause, or "" if s is nil.
+func (s *replicationStall) rootCauseID() string {
 	if s == nil {
 		return ""
 	}
-	return stallRoot(s.kind, s.connectionEnds)
+	return stallCauseID(s.kind, s.connectionEnds)
 }
 
-// stallRoot returns the root cause ID (see Finding.Because) for a stall with the given kind and
+// stallCauseID returns the root cause ID (see Finding.Because) for a stall with the given kind and
 // connectionEnds. Like other such IDs, it ends with the broker that the finding is about.
-func stallRoot(kind Kind, ends []int32) string {
+func stallCauseID(kind Kind, ends []int32) string {
 	if kind == ISRNotExpanding {
 		leader := ends[0]
-		return rootOf(kind, leader)
+		return brokerProblemCauseID(kind, leader)
 	}
 	follower, leader := ends[0], ends[1]
 	return fmt.Sprintf("%s:%d:%d", kind, leader, follower)
@@ -73,14 +73,14 @@ func stallRoot(kind Kind, ends []int32) string {
 // replicationStalls holds a cluster's stalls and two indexes of them.
 type replicationStalls struct {
 	list      []*replicationStall
-	byRoot    map[string]*replicationStall
+	byCauseID map[string]*replicationStall
 	byReplica map[model.Replica]*replicationStall
 }
 
 // findStalls groups the stalled replicas by their likely cause.
 func (c *knownCluster) findStalls() replicationStalls {
 	stalls := replicationStalls{
-		byRoot:    map[string]*replicationStall{},
+		byCauseID: map[string]*replicationStall{},
 		byReplica: map[model.Replica]*replicationStall{},
 	}
 	slowFollowers := c.findSlowFollowers()
@@ -112,11 +112,11 @@ func (c *knownCluster) findStalls() replicationStalls {
 // add records that a replica is affected by the given stall. If an earlier stall has the same
 // cause, the replica joins that one instead.
 func (s *replicationStalls) add(replica model.Replica, stall *replicationStall) {
-	causeID := stall.root()
-	if earlier := s.byRoot[causeID]; earlier != nil {
+	causeID := stall.rootCauseID()
+	if earlier := s.byCauseID[causeID]; earlier != nil {
 		stall = earlier
 	} else {
-		s.byRoot[causeID] = stall
+		s.byCauseID[causeID] = stall
 		s.list = append(s.list, stall)
 	}
 
@@ -174,17 +174,17 @@ func (c *knownCluster) mayLagForOtherReason(tp model.TopicPartition, p *model.Pa
 	if c.answer(follower) == nil || c.answer(leader) == nil {
 		return true // one of them wasn't queried, or has stopped or restarted since
 	}
-	return c.brokerFault(leader) != "" || c.awaitsRole(follower, tp) || c.mayHaveUnseenThrottle(tp.Topic)
+	return c.brokerFault(leader) != "" || c.awaitsFirstLeaderAndIsr(follower, tp) || c.mayHaveUnseenThrottle(tp.Topic)
 }
 
 // controllerMayDelayISRUpdates reports whether the controller is in trouble, or is busy with work
 // behind which a leader's request would have to wait.
 func (c *knownCluster) controllerMayDelayISRUpdates() bool {
-	if c.controllerTrouble() != "" || c.brokerFault(c.controllerStatus().ID) != "" {
+	if c.controllerProblem() != "" || c.brokerFault(c.controllerStatus().ID) != "" {
 		return true
 	}
 	occupiesController := func(task state.Task) bool { return !task.AwaitsBrokers }
-	return slices.ContainsFunc(c.tasks(state.InProgress), occupiesController)
+	return slices.ContainsFunc(c.tasksWithStatus(state.InProgress), occupiesController)
 }
 
 // stallOf returns the replication stall that affects one of the given followers on tp, checking
@@ -218,12 +218,12 @@ func (c *knownCluster) describeStall(stall *replicationStall) (headline, details
 	partitions := NamePartitions(stall.partitions)
 
 	switch {
-	case stall.caughtUp:
+	case stall.hasAllRecords:
 		headline = fmt.Sprintf("%s is not rejoining the ISRs led by %s", followers, leaders)
 		details = fmt.Sprintf("it has caught up on %s, so either it has stopped fetching or those leaders cannot reach %s",
-			partitions, c.isrWriter())
+			partitions, c.isrUpdateRecipient())
 
-	case stall.merelySlow:
+	case stall.fetchesTooSlowly:
 		headline = fmt.Sprintf("%s is fetching too slowly from %s", followers, leaders)
 		details = "it is falling further behind on " + partitions
 
@@ -251,12 +251,12 @@ func (c *knownCluster) describeMissingISRUpdate(stall *replicationStall) string 
 	if stall.leader == c.controllerStatus().ID {
 		return fmt.Sprintf("%s; %s", observation, caveat)
 	}
-	return fmt.Sprintf("%s, so the leader may be cut off from %s; %s", observation, c.isrWriter(), caveat)
+	return fmt.Sprintf("%s, so the leader may be cut off from %s; %s", observation, c.isrUpdateRecipient(), caveat)
 }
 
-// isrWriter describes where leaders send ISR updates, which is either the controller or ZooKeeper,
+// isrUpdateRecipient describes where leaders send ISR updates, which is either the controller or ZooKeeper,
 // depending on the inter-broker protocol. Kafka: AlterPartitionManager.
-func (c *knownCluster) isrWriter() string {
+func (c *knownCluster) isrUpdateRecipient() string {
 	if c.protocol().AlterPartition() {
 		return fmt.Sprintf("the controller (broker %d)", c.controllerStatus().ID)
 	}

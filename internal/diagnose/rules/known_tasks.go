@@ -20,13 +20,13 @@ func (c *knownCluster) taskOf(f *finding.Finding) (id state.TaskID, inProgressTe
 	return rule.PendingTask(c, f)
 }
 
-// statusOf returns the status of a task in the backlog.
-func (c *knownCluster) statusOf(id state.TaskID) state.TaskStatus {
+// taskStatus returns the status of a task in the backlog.
+func (c *knownCluster) taskStatus(id state.TaskID) state.TaskStatus {
 	return c.znodes.Backlog().Status(id)
 }
 
-// tasks returns the tasks in the backlog that have one of the given statuses.
-func (c *knownCluster) tasks(statuses ...state.TaskStatus) []state.Task {
+// tasksWithStatus returns the tasks in the backlog that have one of the given statuses.
+func (c *knownCluster) tasksWithStatus(statuses ...state.TaskStatus) []state.Task {
 	return c.znodes.Backlog().Tasks(statuses...)
 }
 
@@ -52,17 +52,17 @@ func (c *knownCluster) whyOverdue(task state.Task) string {
 func (c *knownCluster) hostsInSyncWithNobody(topic string) (ids []int32) {
 	replication := c.replication()
 	for _, id := range c.topicHosts(topic) {
-		if !replication.synced[id] && replication.behind[id] > 0 {
+		if !replication.sharesISR[id] && replication.unexplainedLags[id] > 0 {
 			ids = append(ids, id)
 		}
 	}
 	return ids
 }
 
-// StuckSample returns a topic that a simulation needs to reproduce a stuck controller, or nil if it
+// StuckControllerSample returns a topic that a simulation needs to reproduce a stuck controller, or nil if it
 // needs none.
-func (c *knownCluster) StuckSample() []string {
-	for _, task := range c.tasks(state.Stuck, state.Neglected) {
+func (c *knownCluster) StuckControllerSample() []string {
+	for _, task := range c.tasksWithStatus(state.Stuck, state.Neglected) {
 		// A missed broker restart has no topic of its own, but shows in any that the broker leads.
 		if task.Kind == state.HandleReturn {
 			if led := c.znodes.LedBy(task.Broker); led != nil {

@@ -23,26 +23,26 @@ import (
 
 // A rateLimit is a replication throttle on one broker. Kafka: ReplicationQuotaManager.
 type rateLimit struct {
-	side   throttle.Side
-	broker int32
-	rate   int64  // in bytes per second
-	path   string // the config znode that sets the rate
+	side           throttle.Side
+	broker         int32
+	bytesPerSecond int64  // in bytes per second
+	path           string // the config znode that sets the rate
 
 	// mayBeIgnored is set if the rate is the cluster-wide default and the brokers may be too old to
 	// honour such a default.
 	mayBeIgnored bool
 }
 
-// key returns the name of the broker config that sets the rate.
-func (l rateLimit) key() string { return l.side.RateKey() }
+// configKey returns the name of the broker config that sets the rate.
+func (l rateLimit) configKey() string { return l.side.RateKey() }
 
 // String returns a clause such as "broker 1 sends at most 1024 bytes per second (leader.replication.throttled.rate)".
 func (l rateLimit) String() string {
 	var clause string
 	if l.side == throttle.Leader {
-		clause = fmt.Sprintf("broker %d sends at most %d bytes per second (%s)", l.broker, l.rate, l.key())
+		clause = fmt.Sprintf("broker %d sends at most %d bytes per second (%s)", l.broker, l.bytesPerSecond, l.configKey())
 	} else {
-		clause = fmt.Sprintf("broker %d copies at most %d bytes per second (%s)", l.broker, l.rate, l.key())
+		clause = fmt.Sprintf("broker %d copies at most %d bytes per second (%s)", l.broker, l.bytesPerSecond, l.configKey())
 	}
 
 	if l.mayBeIgnored {
@@ -73,7 +73,7 @@ func (c *knownCluster) rateLimits(tp model.TopicPartition, leader int32, followe
 	return limits
 }
 
-func compareRates(a, b rateLimit) int { return cmp.Compare(a.rate, b.rate) }
+func compareRates(a, b rateLimit) int { return cmp.Compare(a.bytesPerSecond, b.bytesPerSecond) }
 
 // rateLimitsInSync returns the throttles that can slow down a follower even while it is in the ISR.
 // Only follower-side throttles can do so. A follower throttles itself until it sees that it has no
@@ -109,11 +109,11 @@ func (c *knownCluster) rateLimitOn(tp model.TopicPartition, side throttle.Side, 
 
 	isClusterDefault := setting.Path == znode.BrokerDefaultConfigPath()
 	return rateLimit{
-		side:         side,
-		broker:       broker,
-		rate:         rate,
-		path:         setting.Path,
-		mayBeIgnored: isClusterDefault && !c.releases().Has(model.IBP_3_9_IV0),
+		side:           side,
+		broker:         broker,
+		bytesPerSecond: rate,
+		path:           setting.Path,
+		mayBeIgnored:   isClusterDefault && !c.releases().Has(model.IBP_3_9_IV0),
 	}, true
 }
 
@@ -151,9 +151,9 @@ func (c *knownCluster) rateLimitEvidence(tp model.TopicPartition, limits []rateL
 	return append(evidence, c.citeZnode(znode.TopicConfigPath(tp.Topic), listing, ifMissing))
 }
 
-// Throttle describes the lowest throttle that would limit replication of tp to the given followers,
+// DescribeThrottle describes the lowest throttle that would limit replication of tp to the given followers,
 // or returns "" if there is none.
-func (c *knownCluster) Throttle(tp model.TopicPartition, followers []int32) string {
+func (c *knownCluster) DescribeThrottle(tp model.TopicPartition, followers []int32) string {
 	p := c.view.Partition(tp)
 	if p == nil {
 		return ""
@@ -177,21 +177,21 @@ func (c *knownCluster) mayHaveUnseenThrottle(topic string) bool {
 	return ratesUnknown || replicaListsUnknown
 }
 
-// findRunningThrottles returns configuredAt for each topic that is both throttled and being reassigned,
+// findThrottleWriteTimes returns topicConfigWrittenAt for each topic that is both throttled and being reassigned,
 // in ascending order.
-func (c *knownCluster) findRunningThrottles() (times []int64) {
+func (c *knownCluster) findThrottleWriteTimes() (times []int64) {
 	for t := range c.view.Topics() {
 		if t.Reassigning > 0 && c.HasThrottle(t.Name) {
-			times = append(times, c.configuredAt(t.Name))
+			times = append(times, c.topicConfigWrittenAt(t.Name))
 		}
 	}
 	slices.Sort(times)
 	return times
 }
 
-// configuredAt returns the time of the last write to the topic's config znode in Unix milliseconds,
+// topicConfigWrittenAt returns the time of the last write to the topic's config znode in Unix milliseconds,
 // or 0 if it is unknown.
-func (c *knownCluster) configuredAt(topic string) int64 {
+func (c *knownCluster) topicConfigWrittenAt(topic string) int64 {
 	if c.facts.Written == nil {
 		return 0
 	}

@@ -51,10 +51,10 @@ func (c *knownCluster) MarkerHasChildren(topic string) bool {
 	return c.countChildren(znode.DeleteTopicPath(topic)) > 0
 }
 
-// markerAccess describes how the ACL on /admin/delete_topics keeps the brokers from creating or deleting
+// describeMarkerDenial describes how the ACL on /admin/delete_topics keeps the brokers from creating or deleting
 // markers, or returns "" if it doesn't. The denial isn't certain if it depends on the brokers' identity,
 // which is unknown.
-func (c *knownCluster) markerAccess() (description string, certain bool) {
+func (c *knownCluster) describeMarkerDenial() (description string, certain bool) {
 	access := c.znodes.MarkerAccess()
 
 	var consequence string

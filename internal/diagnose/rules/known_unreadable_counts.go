@@ -28,7 +28,7 @@ func (u *unreadableCounts) addTopic(c *knownCluster, t *model.Topic) {
 	u.topics++
 
 	// The version is known only for a znode that ZooKeeper has returned.
-	if !u.readFailed && c.lookup(znode.TopicPath(t.Name)).Version == nil {
+	if !u.readFailed && c.lookupZnode(znode.TopicPath(t.Name)).Version == nil {
 		u.readFailed = true
 	}
 }

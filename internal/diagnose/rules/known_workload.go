@@ -9,17 +9,17 @@ import (
 // A brokerWorkload sums up one broker's replicas and what is waiting for the broker, across all topics.
 type brokerWorkload struct {
 	// The numbers of partitions in which the broker has each role.
-	hosts      int // it has a replica
-	leads      int // it is the leader
-	inSync     int // it is in the ISR together with other brokers
-	aloneInISR int // it is the only member of the ISR
-	observes   int // it has an observer, a Confluent replica that deliberately stays out of the ISR
+	replicaCount    int // it has a replica
+	leaderCount     int // it is the leader
+	sharedISRCount  int // it is in the ISR together with other brokers
+	aloneInISRCount int // it is the only member of the ISR
+	observerCount   int // it has an observer, a Confluent replica that deliberately stays out of the ISR
 
 	uncounted unreadableCounts // the topics and partitions that these numbers miss, because znodes can't be read
 
 	// The things that are waiting for the broker.
 	blockedDeletions []string               // topics that are being deleted
-	moves            []model.TopicPartition // reassignments in which it is a target that isn't in sync yet
+	reassignments    []model.TopicPartition // reassignments in which it is a target that isn't in sync yet
 	offline          []model.TopicPartition // unavailable partitions that it could lead
 	lagging          []model.TopicPartition // available partitions on which it is out of sync
 }
@@ -34,14 +34,14 @@ func (c *knownCluster) workloadOf(id int32) brokerWorkload {
 
 		for n, p := range t.Partitions() {
 			if p.Leader() == id {
-				w.leads++
+				w.leaderCount++
 			}
 			if !slices.Contains(p.Assignment.Replicas, id) {
 				continue
 			}
 
 			hostsTopic = true
-			w.hosts++
+			w.replicaCount++
 			if w.uncounted.addIfUnreadable(p) {
 				continue // its ISR is unknown
 			}
@@ -67,18 +67,18 @@ func (w *brokerWorkload) countRole(p *model.Partition, id int32) {
 	inISR := slices.Contains(p.ISR(), id)
 	switch {
 	case inISR && len(p.ISR()) == 1:
-		w.aloneInISR++
+		w.aloneInISRCount++
 	case inISR:
-		w.inSync++
+		w.sharedISRCount++
 	case p.IsObserver(id):
-		w.observes++
+		w.observerCount++
 	}
 }
 
 // addIfReassignmentWaits records tp if its reassignment is waiting for broker id to catch up.
 func (w *brokerWorkload) addIfReassignmentWaits(tp model.TopicPartition, p *model.Partition, id int32) {
 	if p.Reassigning && !slices.Contains(p.ISR(), id) && slices.Contains(p.Assignment.Target(), id) {
-		w.moves = append(w.moves, tp)
+		w.reassignments = append(w.reassignments, tp)
 	}
 }
 

@@ -41,8 +41,8 @@ func (c *knownCluster) znodesOf(kind znode.Kind) []*model.Znode {
 	return c.indexedZnodes().byKind[kind]
 }
 
-// unparsable returns the errors for znodes of the given kind that were read, but whose content is wrong.
-func (c *knownCluster) unparsable(kind znode.Kind) (errs []state.ZnodeError) {
+// unparsableZnodesOf returns the errors for znodes of the given kind that were read, but whose content is wrong.
+func (c *knownCluster) unparsableZnodesOf(kind znode.Kind) (errs []state.ZnodeError) {
 	for _, znodeErr := range c.indexedZnodes().errors {
 		if !znodeErr.ReadFailed && znode.ParsePath(znodeErr.Path).Kind == kind {
 			errs = append(errs, znodeErr)
@@ -58,7 +58,7 @@ func (c *knownCluster) listTopics() []state.TopicStatus {
 	return slices.AppendSeq(topics, c.znodes.Topics())
 }
 
-// isEmpty reports whether the cluster has no brokers and no topics, not even one that is only a deletion request.
-func (c *knownCluster) isEmpty() bool {
+// hasNoBrokersOrTopics reports whether the cluster has no brokers and no topics, not even one that is only a deletion request.
+func (c *knownCluster) hasNoBrokersOrTopics() bool {
 	return len(c.view.Brokers()) == 0 && c.view.TopicCount == 0 && len(c.topics()) == 0
 }

@@ -5,8 +5,8 @@ import (
 	"kstate/model"
 )
 
-// A znodeReader reads individual znodes. A Checker from OfCluster has a treeReader, and one from OfMemory
-// has a peekReader.
+// A znodeReader reads individual znodes. A Checker from OfCluster has a preloadedZnodeReader, and one from OfMemory
+// has a lazyZnodeReader.
 type znodeReader interface {
 	// Znode returns a znode with its data, or false if the reader has none. If the read fails, it sets the
 	// znode's Err field and may return true.
@@ -17,21 +17,23 @@ type znodeReader interface {
 	childCount(path string) int
 }
 
-// A treeReader is a znodeReader for a cluster whose znodes have already been read.
-type treeReader struct {
+// A preloadedZnodeReader is a znodeReader for a cluster whose znodes have already been read.
+type preloadedZnodeReader struct {
 	*state.Cluster // provides Znode and Lookup
 	indexedZnodes  func() *znodeIndex
 }
 
-func (r treeReader) childCount(path string) int { return len(r.indexedZnodes().byParent[path]) }
+func (r preloadedZnodeReader) childCount(path string) int {
+	return len(r.indexedZnodes().byParent[path])
+}
 
-// A peekReader is a znodeReader that reads znodes on demand through a callback and caches the results.
-type peekReader struct {
+// A lazyZnodeReader is a znodeReader that reads znodes on demand through a callback and caches the results.
+type lazyZnodeReader struct {
 	peek func(path string) model.Znode // nil if znodes can't be read
 	seen map[string]model.Znode        // the znodes read so far, by path
 }
 
-func (r peekReader) Znode(path string) (model.Znode, bool) {
+func (r lazyZnodeReader) Znode(path string) (model.Znode, bool) {
 	if r.peek == nil {
 		return model.Znode{Path: path, Err: "it was not read"}, true
 	}
@@ -44,7 +46,7 @@ func (r peekReader) Znode(path string) (model.Znode, bool) {
 	return z, !z.Missing
 }
 
-func (r peekReader) Lookup(path string) state.ZnodeInfo {
+func (r lazyZnodeReader) Lookup(path string) state.ZnodeInfo {
 	z, exists := r.Znode(path)
 	if z.Err != "" || !exists {
 		return state.ZnodeInfo{Err: z.Err}
@@ -52,7 +54,7 @@ func (r peekReader) Lookup(path string) state.ZnodeInfo {
 	return state.ZnodeInfo{Exists: true, Version: &z.Stat.Version}
 }
 
-func (r peekReader) childCount(path string) int {
+func (r lazyZnodeReader) childCount(path string) int {
 	z, _ := r.Znode(path)
 	return int(z.Stat.NumChildren)
 }

@@ -9,12 +9,12 @@ import (
 // This file reads single znodes by path. A znode can fail in two ways: ZooKeeper may not return it, or
 // it may be unparsable, meaning that it was read but its data couldn't be decoded.
 
-// lookup reports whether the znode at path exists and, if so, its version.
-func (c *knownCluster) lookup(path string) state.ZnodeInfo { return c.reader.Lookup(path) }
+// lookupZnode reports whether the znode at path exists and, if so, its version.
+func (c *knownCluster) lookupZnode(path string) state.ZnodeInfo { return c.reader.Lookup(path) }
 
 // isKnownToBeAbsent reports whether there is no znode at path. It returns false if the lookup fails.
 func (c *knownCluster) isKnownToBeAbsent(path string) bool {
-	info := c.lookup(path)
+	info := c.lookupZnode(path)
 	return !info.Exists && info.Err == ""
 }
 
@@ -29,15 +29,15 @@ func (c *knownCluster) readZnode(path string) (model.Znode, bool) {
 	return z, true
 }
 
-// content returns the data in the znode at path, or nil if the znode is missing or unreadable.
-func (c *knownCluster) content(path string) []byte {
+// znodeData returns the data in the znode at path, or nil if the znode is missing or unreadable.
+func (c *knownCluster) znodeData(path string) []byte {
 	z, _ := c.readZnode(path)
 	return z.Data
 }
 
 // countChildren returns the number of children of the znode at path, or -1 if it is unknown.
 func (c *knownCluster) countChildren(path string) int {
-	if c.lookup(path).Err != "" {
+	if c.lookupZnode(path).Err != "" {
 		return -1
 	}
 	return c.reader.childCount(path)

@@ -23,31 +23,31 @@ import (
 type Plan struct {
 	actions []action
 
-	// postponed lists dead brokers that the plan doesn't start yet. It tells the operator to run kstate
+	// postponedStarts lists dead brokers that the plan doesn't start yet. It tells the operator to run kstate
 	// again first, and to follow that advice.
-	postponed []int32
+	postponedStarts []int32
 
-	// cures lists the brokers that the plan repairs. Their current faults are ignored when kstate checks
+	// repairedBrokers lists the brokers that the plan repairs. Their current faults are ignored when kstate checks
 	// whether it is safe for the plan to stop a broker.
-	cures []int32
+	repairedBrokers []int32
 
 	// When the plan applies.
 	condition         string              // a clause that goes before the actions and begins with "if"
 	trailingCondition string              // a shorter form, as in "start broker 2 if it still has its data"
-	facts             []finding.Condition // the condition in machine-readable form
+	conditionFacts    []finding.Condition // the condition in machine-readable form
 	Else              *Plan               // the plan to follow if the condition doesn't hold
 
 	// The side effects that are known without a simulation. Package audit adds those that it finds.
-	loses       []model.TopicPartition // the partitions that may lose records
-	harm        finding.Harm           // the severity of the side effects
-	sideEffects finding.Clauses        // their description
-	caveats     finding.Clauses        // limitations that a simulation can't check
+	mayLoseRecords []model.TopicPartition // the partitions that may lose records
+	harm           finding.Harm           // the severity of the side effects
+	sideEffects    finding.Clauses        // their description
+	caveats        finding.Clauses        // limitations that a simulation can't check
 
 	// How the plan is ranked, shown and tested.
-	retreat         bool // it undoes the operator's work or reduces durability; see withLowerRank
-	implied         bool // it is an Else that the preceding plan already covers, so text output omits it
-	isRescue        bool // it saves a deleted topic's logs before their brokers can remove them
-	skipsSimulation bool // a simulation could carry it out, but would prove nothing
+	ranksLower        bool // it undoes the operator's work or reduces durability; see withLowerRank
+	coveredByPrevious bool // it is an Else that the preceding plan already covers, so text output omits it
+	isRescue          bool // it saves a deleted topic's logs before their brokers can remove them
+	skipsSimulation   bool // a simulation could carry it out, but would prove nothing
 }
 
 // sequence returns a plan that carries out the given plans in order, combining their conditions, side
@@ -57,22 +57,22 @@ func sequence(parts ...Plan) Plan {
 	for i := range parts {
 		p := &parts[i]
 		whole.actions = append(whole.actions, p.actions...)
-		whole.postponed = append(whole.postponed, p.postponed...)
-		whole.cures = append(whole.cures, p.cures...)
+		whole.postponedStarts = append(whole.postponedStarts, p.postponedStarts...)
+		whole.repairedBrokers = append(whole.repairedBrokers, p.repairedBrokers...)
 
 		whole.condition = joinPlanConditions(whole.condition, p.condition)
 		whole.trailingCondition = cmp.Or(whole.trailingCondition, p.trailingCondition)
-		whole.facts = append(whole.facts, p.facts...)
+		whole.conditionFacts = append(whole.conditionFacts, p.conditionFacts...)
 		whole.Else = cmp.Or(whole.Else, p.Else)
 
-		whole.loses = append(whole.loses, p.loses...)
+		whole.mayLoseRecords = append(whole.mayLoseRecords, p.mayLoseRecords...)
 		whole.harm = max(whole.harm, p.harm)
 		whole.sideEffects = whole.sideEffects.With(p.sideEffects...)
 		whole.caveats = whole.caveats.With(p.caveats...)
 
-		whole.retreat = whole.retreat || p.retreat
+		whole.ranksLower = whole.ranksLower || p.ranksLower
 		whole.isRescue = whole.isRescue || p.isRescue
-		whole.implied = whole.implied || p.implied
+		whole.coveredByPrevious = whole.coveredByPrevious || p.coveredByPrevious
 		whole.skipsSimulation = whole.skipsSimulation || p.skipsSimulation
 	}
 	return whole
@@ -106,7 +106,7 @@ func (p Plan) withCondition(condition string, facts ...finding.Condition) Plan {
 	if facts == nil {
 		facts = []finding.Condition{{Fact: finding.FactOther}}
 	}
-	return sequence(Plan{condition: condition, facts: facts}, p)
+	return sequence(Plan{condition: condition, conditionFacts: facts}, p)
 }
 
 // factsAbout returns one condition for each of the given brokers, which says that fact holds for it.
@@ -123,8 +123,8 @@ func (p Plan) withTextAppended(format string, args ...any) Plan {
 
 	p.actions = slices.Clone(p.actions)
 	last := &p.actions[len(p.actions)-1]
-	last.words += text
-	last.addition += text
+	last.description += text
+	last.qualifier += text
 	return p
 }
 
@@ -137,13 +137,13 @@ func (p Plan) withSideEffect(harm finding.Harm, description string) Plan {
 }
 
 // withLowerRank returns a copy of p that is ranked after other plans that do the same harm.
-func (p Plan) withLowerRank() Plan { return sequence(p, Plan{retreat: true}) }
+func (p Plan) withLowerRank() Plan { return sequence(p, Plan{ranksLower: true}) }
 
 // withoutSimulation returns a copy of p that won't be simulated.
 func (p Plan) withoutSimulation() Plan { return sequence(p, Plan{skipsSimulation: true}) }
 
-// without returns a copy of p that lacks the actions of other.
-func (p Plan) without(other Plan) Plan {
+// withoutActionsOf returns a copy of p that lacks the actions of other.
+func (p Plan) withoutActionsOf(other Plan) Plan {
 	p.actions = slices.DeleteFunc(slices.Clone(p.actions), func(a action) bool {
 		return slices.ContainsFunc(other.actions, func(b action) bool { return a.key() == b.key() })
 	})
@@ -152,5 +152,5 @@ func (p Plan) without(other Plan) Plan {
 
 // withRecordLossIn returns a copy of p that may lose records in the given partitions, as the warning describes.
 func (p Plan) withRecordLossIn(partitions []model.TopicPartition, warning string) Plan {
-	return sequence(p, Plan{loses: partitions}).withSideEffect(finding.LosesRecords, warning)
+	return sequence(p, Plan{mayLoseRecords: partitions}).withSideEffect(finding.LosesRecords, warning)
 }

@@ -18,17 +18,17 @@ type action struct {
 	path    string             // the znode that it edits
 
 	// The four representations.
-	words             string // the description, such as "start broker 2"
+	description       string // the description, such as "start broker 2"
 	command           commandLine
 	dashboardCommands []command.Command // nil if the dashboard can't do it
 	changes           []finding.Change  // the command's znode writes or requests; nil if it can't be simulated
 
-	// addition is the part of the description that the command and the brokers don't imply, such as
+	// qualifier is the part of the description that the command and the brokers don't imply, such as
 	// " if it is still running". It tells apart actions that are otherwise the same.
-	addition string
+	qualifier string
 
-	// series holds the individual actions, if this one stands for several; see Plan.asOneStep.
-	series []action
+	// substeps holds the individual actions, if this one stands for several; see Plan.asOneStep.
+	substeps []action
 
 	preparatory  bool // it only prepares for the next action, so the plan's description omits it
 	startsByHand bool // it is a manual step that starts a broker; see manualStartStep
@@ -49,13 +49,13 @@ func planOf(a action) Plan { return Plan{actions: []action{a}} }
 
 // manualStep returns a plan for a manual step that doesn't start any broker. Use manualStartStep for one that does.
 func manualStep(format string, args ...any) Plan {
-	return planOf(action{verb: finding.ActionOther, words: fmt.Sprintf(format, args...)})
+	return planOf(action{verb: finding.ActionOther, description: fmt.Sprintf(format, args...)})
 }
 
 // inspectionStep returns a plan for a step that only inspects the cluster.
 func inspectionStep(format string, args ...any) Plan {
-	return planOf(action{verb: finding.ActionLook, words: fmt.Sprintf(format, args...)})
+	return planOf(action{verb: finding.ActionLook, description: fmt.Sprintf(format, args...)})
 }
 
 // waitStep returns a plan for a step in which the operator only waits.
-func waitStep(words string) Plan { return planOf(action{verb: finding.ActionWait, words: words}) }
+func waitStep(words string) Plan { return planOf(action{verb: finding.ActionWait, description: words}) }

@@ -51,11 +51,11 @@ func (p Plan) Key() finding.RemedyKey {
 func (a *action) key() string {
 	switch {
 	case a.isIdentifiedByCommand():
-		return fmt.Sprintf("%s %q %q", a.verb, a.command.args, a.addition)
+		return fmt.Sprintf("%s %q %q", a.verb, a.command.args, a.qualifier)
 	case a.isIdentifiedByBrokers():
-		return fmt.Sprintf("%s %v %q", a.verb, a.brokers, a.addition)
+		return fmt.Sprintf("%s %v %q", a.verb, a.brokers, a.qualifier)
 	default:
-		return fmt.Sprintf("%s %q", a.verb, a.words)
+		return fmt.Sprintf("%s %q", a.verb, a.description)
 	}
 }
 

@@ -14,7 +14,7 @@ import (
 func reworded(p Plan) Plan {
 	p.actions = slices.Clone(p.actions)
 	for i := range p.actions {
-		p.actions[i].words = "please " + p.actions[i].words + "!"
+		p.actions[i].description = "please " + p.actions[i].description + "!"
 	}
 	return p
 }

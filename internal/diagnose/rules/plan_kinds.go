@@ -41,10 +41,10 @@ const (
 // kindSeparator separates the steps in the kind of a multi-step remedy.
 const kindSeparator = "+"
 
-// InOrder returns the kind of a remedy whose steps have the given kinds, such as
+// JoinRemedyKinds returns the kind of a remedy whose steps have the given kinds, such as
 // "disable-unclean+start-broker". Consecutive steps of one kind count once. If a step has no kind,
-// as with a manual one, the remedy has none either and InOrder returns "".
-func InOrder(kinds ...finding.RemedyKind) finding.RemedyKind {
+// as with a manual one, the remedy has none either and JoinRemedyKinds returns "".
+func JoinRemedyKinds(kinds ...finding.RemedyKind) finding.RemedyKind {
 	if slices.Contains(kinds, "") {
 		return ""
 	}
@@ -61,13 +61,13 @@ func InOrder(kinds ...finding.RemedyKind) finding.RemedyKind {
 var TestedKinds = []finding.RemedyKind{
 	StartBroker, StartEmptyBroker, MoveController, ElectPreferred, ElectUnclean, BalanceLeaders,
 	CancelMove, ReplaceMove, RemoveThrottle, LowerMinISR, CancelDeletion, AwaitMove, AddReplicas,
-	InOrder(DisableUnclean, StartBroker),
-	InOrder(ReorderReplicas, ElectUnclean),
-	InOrder(ElectUnclean, StartEmptyBroker),
-	InOrder(StartBroker, CancelMove),
-	InOrder(CancelDeletion, StartBroker),
-	InOrder(MoveController, RecreateTopic),
-	InOrder(RemoveLogs, MoveController),
+	JoinRemedyKinds(DisableUnclean, StartBroker),
+	JoinRemedyKinds(ReorderReplicas, ElectUnclean),
+	JoinRemedyKinds(ElectUnclean, StartEmptyBroker),
+	JoinRemedyKinds(StartBroker, CancelMove),
+	JoinRemedyKinds(CancelDeletion, StartBroker),
+	JoinRemedyKinds(MoveController, RecreateTopic),
+	JoinRemedyKinds(RemoveLogs, MoveController),
 }
 
 // IsTested reports whether remedies of the given kind have been verified on real brokers, that is,

@@ -41,7 +41,7 @@ func (p Plan) Changes() (list []finding.Change) {
 }
 
 // Kind returns the combined kind of the plan's actions, ignoring those that only inspect the
-// cluster. See InOrder.
+// cluster. See JoinRemedyKinds.
 func (p Plan) Kind() finding.RemedyKind {
 	var kinds []finding.RemedyKind
 	for i := range p.actions {
@@ -49,7 +49,7 @@ func (p Plan) Kind() finding.RemedyKind {
 			kinds = append(kinds, a.kind)
 		}
 	}
-	return InOrder(kinds...)
+	return JoinRemedyKinds(kinds...)
 }
 
 // Has reports whether the plan contains an action of any of the given kinds.
@@ -57,15 +57,15 @@ func (p Plan) Has(kinds ...finding.RemedyKind) bool {
 	return slices.ContainsFunc(p.actions, func(a action) bool { return slices.Contains(kinds, a.kind) })
 }
 
-// edits reports whether the plan edits the znode at path.
-func (p Plan) edits(path string) bool { return anyActionEdits(p.actions, path) }
+// editsZnode reports whether the plan edits the znode at path.
+func (p Plan) editsZnode(path string) bool { return anyActionEdits(p.actions, path) }
 
 // anyActionEdits reports whether one of the actions edits the znode at path. An action may be the
 // summary of a series of others, which are searched too.
 func anyActionEdits(actions []action, path string) bool {
 	return slices.ContainsFunc(actions, func(a action) bool {
 		editsDirectly := a.kind == EditZnode && a.path == path
-		return editsDirectly || anyActionEdits(a.series, path)
+		return editsDirectly || anyActionEdits(a.substeps, path)
 	})
 }
 
@@ -85,9 +85,9 @@ func (p Plan) StartsBrokers() bool {
 }
 
 // Loses returns the partitions whose records the plan deliberately risks losing.
-func (p Plan) Loses() []model.TopicPartition { return p.loses }
+func (p Plan) Loses() []model.TopicPartition { return p.mayLoseRecords }
 
 // hasConditionOnBroker reports whether one of p's conditions is about the given broker.
 func (p Plan) hasConditionOnBroker(id int32) bool {
-	return slices.ContainsFunc(p.facts, func(c finding.Condition) bool { return c.Broker != nil && *c.Broker == id })
+	return slices.ContainsFunc(p.conditionFacts, func(c finding.Condition) bool { return c.Broker != nil && *c.Broker == id })
 }

@@ -14,7 +14,7 @@ import (
 // Remedy converts the plan into a finding.Remedy whose commands have the connection options in
 // target. Fields that depend on a simulation are left unset.
 func (p Plan) Remedy(target Target) finding.Remedy {
-	sentence := p.Words()
+	sentence := p.Sentence()
 	var steps []finding.Action
 	for i := range p.actions {
 		steps = append(steps, p.actions[i].step(target))
@@ -33,7 +33,7 @@ func (p Plan) Remedy(target Target) finding.Remedy {
 
 		Do:   sentence,
 		If:   leadingCondition,
-		When: p.facts, // the condition in machine-readable form
+		When: p.conditionFacts, // the condition in machine-readable form
 
 		Order:             steps,
 		Command:           p.mainCommand(steps),
@@ -42,8 +42,8 @@ func (p Plan) Remedy(target Target) finding.Remedy {
 		Harm:        p.harm,
 		SideEffects: p.sideEffects,
 		Caveat:      p.caveats,
-		Retreat:     p.retreat, // ranks it after other remedies that do the same harm
-		Implied:     p.implied, // omits it from text output
+		Retreat:     p.ranksLower,        // ranks it after other remedies that do the same harm
+		Implied:     p.coveredByPrevious, // omits it from text output
 	}
 }
 
@@ -57,14 +57,14 @@ func (p Plan) mainCommand(steps []finding.Action) shell.Args {
 	return steps[i].Command
 }
 
-// Words describes the plan in one sentence, leaving out its preparatory actions:
+// Sentence describes the plan in one sentence, leaving out its preparatory actions:
 //
 //	if the disk has failed, stop broker 2, then replace its disk, then start broker 2
-func (p Plan) Words() string {
+func (p Plan) Sentence() string {
 	var steps []string
 	for i := range p.actions {
 		if a := &p.actions[i]; !a.preparatory {
-			steps = append(steps, a.words)
+			steps = append(steps, a.description)
 		}
 	}
 	instructions := strings.Join(steps, ", then ")
@@ -108,9 +108,9 @@ func (a *action) step(target Target) finding.Action {
 	}
 
 	return finding.Action{
-		Do:       a.words,
+		Do:       a.description,
 		Kind:     verb,
-		Command:  a.command.line(target),
+		Command:  a.command.shellArgs(target),
 		Abandons: a.kind == AbandonRequest,
 		Operands: operands,
 	}
@@ -120,10 +120,10 @@ func (a *action) step(target Target) finding.Action {
 // on. It returns nil if there are neither.
 func (a *action) operands(target Target) *finding.Operands {
 	switch {
-	case a.series != nil:
+	case a.substeps != nil:
 		var steps []finding.Action
-		for i := range a.series {
-			step := a.series[i].step(target)
+		for i := range a.substeps {
+			step := a.substeps[i].step(target)
 			steps = append(steps, step.Steps()...) // Steps flattens a nested series
 		}
 		return &finding.Operands{Series: steps}

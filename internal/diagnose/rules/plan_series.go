@@ -11,14 +11,14 @@ import (
 // series of commands is shown as one step, such as "create znodes for 50 partitions in orders".
 // Machine-readable output and untruncated text still list every command.
 
-// maxCommands is the length of the longest series whose commands are shown as separate steps.
-const maxCommands = 8
+// maxSeparateCommands is the length of the longest series whose commands are shown as separate steps.
+const maxSeparateCommands = 8
 
 // series returns a plan that carries out the given plans in order. If there are more than
-// maxCommands, it collapses them into one step, which format and args describe.
+// maxSeparateCommands, it collapses them into one step, which format and args describe.
 func series(parts []Plan, format string, args ...any) Plan {
 	plan := sequence(parts...)
-	if len(parts) <= maxCommands {
+	if len(parts) <= maxSeparateCommands {
 		return plan
 	}
 	return plan.asOneStep(fmt.Sprintf(format, args...))
@@ -29,9 +29,9 @@ func (p Plan) asOneStep(description string) Plan {
 	summary := action{
 		kind:              p.Kind(),
 		verb:              finding.ActionOther,
-		words:             description,
+		description:       description,
 		dashboardCommands: p.dashboardCommands(),
-		series:            p.actions,
+		substeps:          p.actions,
 	}
 	if p.CanSimulate() {
 		summary.changes = p.Changes()
@@ -43,7 +43,7 @@ func (p Plan) asOneStep(description string) Plan {
 
 // hasSeries reports whether any of the plan's steps was produced by asOneStep.
 func (p Plan) hasSeries() bool {
-	return slices.ContainsFunc(p.actions, func(a action) bool { return a.series != nil })
+	return slices.ContainsFunc(p.actions, func(a action) bool { return a.substeps != nil })
 }
 
 // withBatchedChanges returns a copy of p that is simulated by the given changes. They should do in

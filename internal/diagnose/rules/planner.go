@@ -12,21 +12,21 @@ import (
 type remedyPlanner struct {
 	*actionBuilder
 
-	to Target // the connection options for suggested commands
+	commandTarget Target // the connection options for suggested commands
 
-	// guard chooses the precautions for the plans that package audit never sees: the hints in
+	// znodePlanner chooses the precautions for the plans that package audit never sees: the hints in
 	// "kstate why", and the plans for findings that only the dashboard has.
 	//
 	// That requires the znodes, so guard is usually this planner itself. A planner that knows only a
 	// controller's in-memory state is given another by Checker.GuardedBy.
-	guard *remedyPlanner
+	znodePlanner *remedyPlanner
 
 	// Several remedies need these results, so each is computed on first use.
-	harmByController     func() *finding.Finding       // the first finding that a failover would worsen, or nil
-	fatalSettingFindings func() []finding.Finding      // the findings about configs that stop brokers
-	leaderlessPartitions func() []leaderless           // offline partitions, and the brokers that they wait for
-	statelessPartitions  func() []model.TopicPartition // partitions that seem to have logs but no state znode
-	startProposals       func() []Proposal             // proposals to start the brokers that are down
+	worsenedByFailover     func() *finding.Finding       // the first finding that a failover would worsen, or nil
+	fatalSettingFindings   func() []finding.Finding      // the findings about configs that stop brokers
+	leaderlessPartitions   func() []leaderlessPartition  // offline partitions, and the brokers that they wait for
+	partitionsWithoutState func() []model.TopicPartition // partitions that seem to have logs but no state znode
+	startProposals         func() []Proposal             // proposals to start the brokers that are down
 
 	// These caches are filled one entry at a time.
 	hintCache    map[hintKey]finding.Remedy   // the results of guarded
@@ -39,13 +39,13 @@ func newRemedyPlanner(c *knownCluster) *remedyPlanner {
 		hintCache:     map[hintKey]finding.Remedy{},
 		plansByStall:  map[*replicationStall][]Plan{},
 	}
-	rp.guard = rp
+	rp.znodePlanner = rp
 
 	rp.bootstrap = sync.OnceValue(rp.findBootstrap)
-	rp.harmByController = sync.OnceValue(func() *finding.Finding { return c.firstOf(HarmByNextController...) })
+	rp.worsenedByFailover = sync.OnceValue(func() *finding.Finding { return c.firstFindingOf(KindsWorsenedByFailover...) })
 	rp.fatalSettingFindings = sync.OnceValue(func() []finding.Finding { return c.FindingsOf(SettingStopsBrokers) })
 	rp.leaderlessPartitions = sync.OnceValue(rp.findLeaderless)
-	rp.statelessPartitions = sync.OnceValue(rp.findStateless)
+	rp.partitionsWithoutState = sync.OnceValue(rp.findStatelessPartitions)
 	rp.startProposals = sync.OnceValue(rp.proposeStarts)
 	return rp
 }

@@ -18,17 +18,17 @@ import (
 func (rp *remedyPlanner) hints(plans ...Plan) (list []finding.Remedy) {
 	// Moving the controller helps if it is stuck, but not if the operator has only paused it, or if
 	// controllers keep being elected and resigning anyway.
-	isPaused := rp.guard.facts.Hold.Paused
-	isMovePointless := isPaused || rp.guard.controllerTrouble() == ControllerNotAnswering
+	isPaused := rp.znodePlanner.facts.Hold.Paused
+	isMovePointless := isPaused || rp.znodePlanner.controllerProblem() == ControllerNotAnswering
 
 	for _, p := range plans {
 		if p.Kind() == MoveController && isMovePointless {
 			continue
 		}
-		if rp.guard.isPremature(p) {
-			p = rp.guard.waitForControllerWork()
+		if rp.znodePlanner.isPremature(p) {
+			p = rp.znodePlanner.waitForControllerWork()
 		}
-		list = append(list, rp.guarded(p))
+		list = append(list, rp.toHint(p))
 	}
 	return list
 }
@@ -39,23 +39,23 @@ type hintKey struct {
 	target string // the Target as text, because its lists of flags are not comparable
 }
 
-// guarded converts p and its alternatives into a hint, adding any necessary precautions. The result
+// toHint converts p and its alternatives into a hint, adding any necessary precautions. The result
 // is cached, because choosing them scans the whole cluster, which is too slow to repeat for every
 // frame of the dashboard.
-func (rp *remedyPlanner) guarded(p Plan) finding.Remedy {
-	key := hintKey{plan: p.Key(), target: fmt.Sprintf("%q", rp.to)}
-	if hint, ok := rp.guard.hintCache[key]; ok {
+func (rp *remedyPlanner) toHint(p Plan) finding.Remedy {
+	key := hintKey{plan: p.Key(), target: fmt.Sprintf("%q", rp.commandTarget)}
+	if hint, ok := rp.znodePlanner.hintCache[key]; ok {
 		return hint
 	}
 
-	p = rp.guard.withHintPrecautions(p)
-	hint := p.Remedy(rp.to)
-	hint.AllLosses = partitionNames(p.loses)
+	p = rp.znodePlanner.withHintPrecautions(p)
+	hint := p.Remedy(rp.commandTarget)
+	hint.AllLosses = partitionNames(p.mayLoseRecords)
 	if p.Else != nil {
-		hint.Else = new(rp.guarded(*p.Else))
+		hint.Else = new(rp.toHint(*p.Else))
 	}
 
-	rp.guard.hintCache[key] = hint
+	rp.znodePlanner.hintCache[key] = hint
 	return hint
 }
 
@@ -66,9 +66,9 @@ func (rp *remedyPlanner) withHintPrecautions(p Plan) Plan {
 	p = rp.WithFirstAid(p)    // begin with steps such as backing up logs
 
 	// No simulation will report the plan's data loss, so state it ahead of the other side effects.
-	isLossUnstated := p.loses != nil && p.harm < finding.LosesRecords
+	isLossUnstated := p.mayLoseRecords != nil && p.harm < finding.LosesRecords
 	if isLossUnstated {
-		warning := fmt.Sprintf("records from %s may be lost", NamePartitions(p.loses))
+		warning := fmt.Sprintf("records from %s may be lost", NamePartitions(p.mayLoseRecords))
 		return sequence(Plan{}.withSideEffect(finding.LosesRecords, warning), p)
 	}
 	return p
@@ -83,17 +83,19 @@ func advise(texts ...string) (list []finding.Remedy) {
 	return list
 }
 
-// seePartition returns the hint to run "kstate why" on a partition.
-func seePartition(tp model.TopicPartition) []finding.Remedy {
-	plan := seeWhy(model.PartitionAsSubject(tp))
+// seePartitionHint returns the hint to run "kstate why" on a partition.
+func seePartitionHint(tp model.TopicPartition) []finding.Remedy {
+	plan := referToWhy(model.PartitionAsSubject(tp))
 	return []finding.Remedy{plan.Remedy(Target{})}
 }
 
-// seeTopic returns the hint to run "kstate why" on a topic.
-func seeTopic(name string) []finding.Remedy {
-	plan := seeWhy(model.Subject{Kind: model.TopicSubject, Topic: name})
+// seeTopicHint returns the hint to run "kstate why" on a topic.
+func seeTopicHint(name string) []finding.Remedy {
+	plan := referToWhy(model.Subject{Kind: model.TopicSubject, Topic: name})
 	return []finding.Remedy{plan.Remedy(Target{})}
 }
 
-// seeBroker returns a plan that tells the operator to run "kstate why" on a broker.
-func seeBroker(id int32) Plan { return seeWhy(model.Subject{Kind: model.BrokerSubject, Broker: id}) }
+// referToBroker returns a plan that tells the operator to run "kstate why" on a broker.
+func referToBroker(id int32) Plan {
+	return referToWhy(model.Subject{Kind: model.BrokerSubject, Broker: id})
+}

@@ -54,7 +54,7 @@ func (rp *remedyPlanner) isPremature(p Plan) bool {
 // isNeededInAnyCase reports whether p undoes damage that no controller would undo by itself.
 func isNeededInAnyCase(p Plan) bool {
 	// An edit can wait if it gives something up, such as durability, or is right only under a condition.
-	editCanWait := p.retreat || p.condition != ""
+	editCanWait := p.ranksLower || p.condition != ""
 	return p.Has(CancelDeletion) || (p.Has(EditZnode) && !editCanWait)
 }
 
@@ -63,5 +63,5 @@ func isNeededInAnyCase(p Plan) bool {
 //	wait a few seconds and check again, because the controller is new and has not finished taking over
 func (rp *remedyPlanner) waitForControllerWork() Plan {
 	reason := rp.Patience().String()
-	return waitStep("wait a few seconds and check again, because " + reason).withCaveat(rp.IfControllerFails())
+	return waitStep("wait a few seconds and check again, because " + reason).withCaveat(rp.ControllerLoopCaveat())
 }

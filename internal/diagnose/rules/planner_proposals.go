@@ -54,11 +54,11 @@ func (rp *remedyPlanner) propose(findings []*finding.Finding) []Proposal {
 	switch {
 	case isRolledBack && !first.Is(ZooKeeperRolledBack):
 		// The rule's own remedies would rely on znodes that are out of date.
-		seeController := seeWhy(model.Subject{Kind: model.ControllerSubject}).
+		seeController := referToWhy(model.Subject{Kind: model.ControllerSubject}).
 			withTextAppended(" first, because ZooKeeper's data has been rolled back")
 		return rp.runProposers(findings, alwaysPropose(seeController))
 
-	case !isRolledBack && len(rp.rolledForward()) > 0:
+	case !isRolledBack && len(rp.partitionsRolledForward()) > 0:
 		// The repair is half done. Moving the controller without the other steps would make the
 		// repaired partitions unavailable.
 		return rp.runProposers(findings, alwaysPropose(rp.finishRollForward()))

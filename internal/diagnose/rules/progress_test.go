@@ -7,7 +7,7 @@ import (
 	"kstate/model"
 )
 
-// catchingUp filters the replica list, which it shares with the cluster.
+// laggingReplicas filters the replica list, which it shares with the cluster.
 func TestCatchingUpDoesNotModifyAssignment(t *testing.T) {
 	// Both replicas are out of sync, and only broker 2's is online.
 	tp := model.TP("t", 0)
@@ -19,7 +19,7 @@ func TestCatchingUpDoesNotModifyAssignment(t *testing.T) {
 	cluster.PutPartitionState(tp, model.OnlinePartition)
 	known := &knownCluster{input: input{view: cluster.Freeze()}}
 
-	got := known.catchingUp(tp, cluster.Partition(tp))
+	got := known.laggingReplicas(tp, cluster.Partition(tp))
 
 	checkList(t, "replicas catching up", got, 2)
 	checkList(t, "assignment afterwards", cluster.Assignment(tp).Replicas, 1, 2)

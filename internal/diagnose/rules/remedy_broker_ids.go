@@ -16,7 +16,7 @@ import (
 func restoreBrokerIDs(rp *remedyPlanner, findings []*finding.Finding) (proposals []Proposal) {
 	withoutReplicas := rp.idleBrokers()
 	for _, newcomer := range withoutReplicas {
-		oldIDs, hasOldLogs := rp.formerIDs(newcomer)
+		oldIDs, hasOldLogs := rp.possibleOldIDs(newcomer)
 		hasGeneratedID := newcomer > lastStaticID
 		if !hasOldLogs && !hasGeneratedID {
 			continue
@@ -36,7 +36,7 @@ func restoreBrokerIDs(rp *remedyPlanner, findings []*finding.Finding) (proposals
 // restoreID returns a plan that gives newcomer the ID of a broker that was down when it registered,
 // or nil if that isn't safe. The newcomer may be that same broker, or a replacement for it.
 func (rp *remedyPlanner) restoreID(newcomer int32) []Plan {
-	oldIDs, hasOldLogs := rp.formerIDs(newcomer)
+	oldIDs, hasOldLogs := rp.possibleOldIDs(newcomer)
 	switch {
 	case len(oldIDs) == 1 && hasOldLogs:
 		return []Plan{returnToOldID(newcomer, oldIDs[0])}
@@ -67,7 +67,7 @@ func (rp *remedyPlanner) takeOverID(newcomer, oldID int32) Plan {
 // lookUpOldIDs returns the plan for a newcomer whose old ID only the operator can find out.
 func (rp *remedyPlanner) lookUpOldIDs(newcomer int32) Plan {
 	find := inspectionStep("find each new broker's old id in its older server.log files")
-	restore := manualStartStep(rp.downBefore(newcomer),
+	restore := manualStartStep(rp.downBeforeNewcomer(newcomer),
 		"stop each one, put its old id into server.properties and every meta.properties, and start it again").
 		withCaveat("if Kafka generated that id, also set broker.id.generation.enable=false")
 	return sequence(find, restore).withCondition("if the brokers came back with new ids")

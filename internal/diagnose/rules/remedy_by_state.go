@@ -26,13 +26,13 @@ func (rp *remedyPlanner) adviseByState(f *finding.Finding) []Plan {
 
 	case f.Is(DeletionMarked):
 		// A deletion waits for every broker that has a replica of the topic.
-		down := rp.downOf(rp.topicHosts(f.Topic))
+		down := rp.downBrokersAmong(rp.topicHosts(f.Topic))
 		inspect := inspectionStep("pass --zookeeper to see what is blocking the deletion, or read controller.log")
 		return append(rp.plansForMissingBrokers(down), inspect)
 
 	case f.Is(ReassignmentInProgress) && rp.isPastedOutput():
 		// A reassignment waits for every broker in its target.
-		down := rp.downOf(rp.view.Assignment(partitionOf(f)).Target())
+		down := rp.downBrokersAmong(rp.view.Assignment(partitionOf(f)).Target())
 		return rp.plansForMissingBrokers(down)
 
 	case f.Is(OfflinePartition, UnderReplicated, UnderMinISR, UncleanElectionImminent):
@@ -40,7 +40,7 @@ func (rp *remedyPlanner) adviseByState(f *finding.Finding) []Plan {
 		p := rp.view.Partition(tp)
 		plans := rp.plansForMissingReplicas(tp, p, awaitedReplicas(p)...)
 		if f.Is(UncleanElectionImminent) {
-			plans = append(plans, rp.keepUncleanOff(tp.Topic).withoutSimulation())
+			plans = append(plans, rp.disableUncleanUrgently(tp.Topic).withoutSimulation())
 		}
 		return plans
 
@@ -68,7 +68,7 @@ func (rp *remedyPlanner) restorePreferredLeader(p *model.Partition) []Plan {
 // plansForMissingReplicas returns plans that bring back tp's missing replicas on the given brokers.
 // Besides those of plansForMissingBrokers, it proposes plans that are specific to the partition.
 func (rp *remedyPlanner) plansForMissingReplicas(tp model.TopicPartition, p *model.Partition, ids ...int32) []Plan {
-	down := rp.downOf(ids)
+	down := rp.downBrokersAmong(ids)
 	up := model.Without(ids, down)
 
 	// With no in-sync replica and no broker left to start, only an unclean election can help. To
@@ -79,14 +79,14 @@ func (rp *remedyPlanner) plansForMissingReplicas(tp model.TopicPartition, p *mod
 	}
 
 	var plans []Plan
-	if rp.mayBeMoving(tp, p) {
+	if rp.mayHideReassignment(tp, p) {
 		// Older tools show a partition that is being reassigned as merely under-replicated.
 		plans = append(plans, lookForReassignments())
 	}
-	plans = append(plans, rp.suspectLeader(tp, p)...) // examine the leader, if it seems to cause the lag
+	plans = append(plans, rp.examineSuspectLeader(tp, p)...) // examine the leader, if it seems to cause the lag
 	plans = append(plans, rp.plansForMissingBrokers(ids)...)
 	if len(up) > 0 && p.IsOnline() {
-		plans = append(plans, waitFor(up...))
+		plans = append(plans, awaitSyncUnsimulated(up...))
 	}
 	return plans
 }
@@ -120,15 +120,15 @@ func (rp *remedyPlanner) startMissingBrokers(ids []int32) Plan {
 // pasteNeedsUncleanElection reports whether pasted output shows a partition that can't get a leader
 // from its ISR. It ignores topics that have no ISRs at all, whose states may never have been written.
 func (rp *remedyPlanner) pasteNeedsUncleanElection() bool {
-	return rp.isPastedOutput() && slices.ContainsFunc(rp.leaderlessPartitions(), func(p leaderless) bool {
+	return rp.isPastedOutput() && slices.ContainsFunc(rp.leaderlessPartitions(), func(p leaderlessPartition) bool {
 		return p.needsUncleanElection() && !rp.topicsWithoutISRs()[p.Topic]
 	})
 }
 
 func lookForReassignments() Plan {
 	return planOf(action{
-		verb:    finding.ActionLook,
-		words:   "check whether a reassignment is running; if so, wait for it",
-		command: kstate("reassign --list"),
+		verb:        finding.ActionLook,
+		description: "check whether a reassignment is running; if so, wait for it",
+		command:     kstate("reassign --list"),
 	})
 }

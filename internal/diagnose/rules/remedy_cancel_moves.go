@@ -28,8 +28,8 @@ func (c *knownCluster) findStrandedMoves() strandedMoves {
 		if !p.Reassigning {
 			continue
 		}
-		move := c.moveOf(tp, p)
-		waitsForDeadBroker := move.stage == targetsOffline && len(move.addedDown) > 0
+		move := c.reassignmentStatusOf(tp, p)
+		waitsForDeadBroker := move.stage == targetsOffline && len(move.addingNotLive) > 0
 		if waitsForDeadBroker {
 			found.all = append(found.all, tp)
 			found.byTopic[tp.Topic] = append(found.byTopic[tp.Topic], tp)
@@ -41,7 +41,7 @@ func (c *knownCluster) findStrandedMoves() strandedMoves {
 // cancelStrandedMoves is a Proposer that cancels stranded reassignments in bulk. Each of its plans is
 // offered to all the findings that it resolves, however many there are.
 func cancelStrandedMoves(rp *remedyPlanner, findings []*finding.Finding) (proposals []Proposal) {
-	if rp.predates24() {
+	if rp.predatesKafka24() {
 		return nil // before Kafka 2.4, a reassignment can't be cancelled
 	}
 
@@ -98,8 +98,8 @@ func (ab *actionBuilder) cancelReassignments(topic string) Plan {
 	return planOf(action{
 		kind:              CancelMove,
 		verb:              finding.ActionRun,
-		words:             words,
-		command:           ab.viaBrokers(kstate("reassign --cancel", flags)),
+		description:       words,
+		command:           ab.asAdminRequest(kstate("reassign --cancel", flags)),
 		dashboardCommands: []command.Command{command.CancelReassignments{Topic: topic}},
 		changes:           []finding.Change{reassignRequests(targets)},
 	}).withLowerRank() // because it undoes the operator's work

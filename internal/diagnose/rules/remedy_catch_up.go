@@ -18,9 +18,9 @@ import (
 func (rp *remedyPlanner) letCatchUp(tp model.TopicPartition, p *model.Partition) []Plan {
 	var toAwait []int32
 	var causeRemedies []Plan
-	for _, id := range rp.catchingUp(tp, p) {
+	for _, id := range rp.laggingReplicas(tp, p) {
 		cause, plans := rp.lagCause(tp, p, id)
-		worthWaiting := cause == nil || (rp.isCatchingUp(tp, id) && !rp.throttledTooHard(tp, p, id))
+		worthWaiting := cause == nil || (rp.isCatchingUp(tp, id) && !rp.isThrottleTooLow(tp, p, id))
 		if worthWaiting {
 			toAwait = append(toAwait, id)
 		}
@@ -31,7 +31,7 @@ func (rp *remedyPlanner) letCatchUp(tp model.TopicPartition, p *model.Partition)
 	}
 
 	slices.Sort(toAwait)
-	leaderPlans := rp.suspectLeader(tp, p)
+	leaderPlans := rp.examineSuspectLeader(tp, p)
 	wait := rp.awaitFollowers(tp, toAwait...)
 	return slices.Concat(leaderPlans, []Plan{wait}, causeRemedies)
 }
@@ -44,31 +44,31 @@ func (rp *remedyPlanner) awaitFollowers(tp model.TopicPartition, ids ...int32) P
 	if isRecreated && !rp.answers().Informative() {
 		query := askBrokers(fmt.Sprintf("query the brokers to see whether they are serving %s, "+
 			"which was deleted and recreated", tp.Topic))
-		return sequence(query, waitFor(ids...).withTextAppended(" if they are")).withoutSimulation()
+		return sequence(query, awaitSyncUnsimulated(ids...).withTextAppended(" if they are")).withoutSimulation()
 	}
 
 	// A single measurement can't show whether the lag is shrinking.
 	if lagging := rp.unexpectedlyBehind(tp, ids); len(lagging) > 0 {
 		measureAgain := inspectionStep("audit again in a minute. "+
 			"If the lag on %s has not shrunk, the likely cause is %s; remove the bottleneck or reduce the write load",
-			model.NameBrokers(lagging), slowness)
-		return sequence(measureAgain, waitFor(ids...))
+			model.NameBrokers(lagging), slownessCauses)
+		return sequence(measureAgain, awaitSyncUnsimulated(ids...))
 	}
-	return waitFor(ids...)
+	return awaitSyncUnsimulated(ids...)
 }
 
 // unexpectedlyBehind returns those of the followers that were measured to be behind the leader,
 // although no restart, reassignment or throttle explains it.
 func (rp *remedyPlanner) unexpectedlyBehind(tp model.TopicPartition, followers []int32) (ids []int32) {
 	for _, id := range followers {
-		progress := rp.Progress(tp, []int32{id})
+		progress := rp.ReplicationProgress(tp, []int32{id})
 		if progress == nil || progress.RecordsBehind == nil {
 			continue
 		}
 
 		// Progress estimates the time remaining only for a reassignment or a throttle.
 		isReassignedOrThrottled := !progress.Untimed
-		if !isReassignedOrThrottled && !rp.justStarted(id, tp) {
+		if !isReassignedOrThrottled && !rp.unchangedSinceStart(id, tp) {
 			ids = append(ids, id)
 		}
 	}
@@ -85,10 +85,10 @@ func (rp *remedyPlanner) isCatchingUp(tp model.TopicPartition, followers ...int3
 // laggards returns the live followers of tp that are staying out of sync for no known reason.
 func (rp *remedyPlanner) laggards(tp model.TopicPartition, p *model.Partition) (ids []int32) {
 	// A replica that a reassignment is adding is expected to be behind.
-	outOfSync := model.Without(rp.catchingUp(tp, p), p.Assignment.Adding)
+	outOfSync := model.Without(rp.laggingReplicas(tp, p), p.Assignment.Adding)
 	for _, id := range outOfSync {
 		cause, _ := rp.lagCause(tp, p, id)
-		if cause == nil && !rp.isCatchingUp(tp, id) && !rp.justStarted(id, tp) {
+		if cause == nil && !rp.isCatchingUp(tp, id) && !rp.unchangedSinceStart(id, tp) {
 			ids = append(ids, id)
 		}
 	}
@@ -98,16 +98,16 @@ func (rp *remedyPlanner) laggards(tp model.TopicPartition, p *model.Partition) (
 // restartLaggards returns a plan for each of tp's laggards that restarts it.
 func (rp *remedyPlanner) restartLaggards(tp model.TopicPartition, p *model.Partition) (plans []Plan) {
 	for _, id := range rp.laggards(tp, p) {
-		plans = append(plans, rp.restartStalled(id))
+		plans = append(plans, rp.restartLaggard(id))
 	}
 	return plans
 }
 
-// restartStalled returns a plan that restarts a laggard. If the controller wouldn't notice the
+// restartLaggard returns a plan that restarts a laggard. If the controller wouldn't notice the
 // restart, the plan refers to "kstate why controller" instead.
-func (rp *remedyPlanner) restartStalled(id int32) Plan {
-	if !rp.noticesRestarts() {
-		return seeWhy(model.Subject{Kind: model.ControllerSubject})
+func (rp *remedyPlanner) restartLaggard(id int32) Plan {
+	if !rp.controllerNoticesRestarts() {
+		return referToWhy(model.Subject{Kind: model.ControllerSubject})
 	}
 	return rp.restartAfterError(id)
 }

@@ -22,7 +22,7 @@ func (rp *remedyPlanner) replaceMove(tp model.TopicPartition, p *model.Partition
 	isBeingDeleted := rp.view.IsQueued(tp.Topic)
 	newReplicas := model.Without(target, p.Assignment.Origin())
 	amountsToCancelling := len(newReplicas) == 0
-	if rp.predates24() || isBeingDeleted || amountsToCancelling {
+	if rp.predatesKafka24() || isBeingDeleted || amountsToCancelling {
 		return nil
 	}
 
@@ -73,7 +73,7 @@ func (rp *remedyPlanner) ifBrokersDoNotExist(ids []int32) *Plan {
 	var affected []model.TopicPartition
 	for _, id := range ids {
 		// A broker may never have run if its only replicas are those that reassignments are adding.
-		if partitions := rp.onlyTargetOf(id); partitions != nil {
+		if partitions := rp.reassignmentsToUnusedBroker(id); partitions != nil {
 			mayNotExist = append(mayNotExist, id)
 			affected = append(affected, partitions...)
 		}
@@ -95,11 +95,11 @@ func (rp *remedyPlanner) reassignToExistingBrokers(partitions []model.TopicParti
 	var steps []Plan
 
 	// Before Kafka 2.4, a running reassignment can't be given a new target.
-	if rp.predates24() {
+	if rp.predatesKafka24() {
 		steps = append(steps, rp.abandonMoves())
 	}
 
-	if len(partitions) > FewLines {
+	if len(partitions) > ShortListLen {
 		steps = append(steps,
 			manualStep("reassign %s to brokers that exist (kstate reassign)", NamePartitions(partitions)))
 		return sequence(steps...)
@@ -117,7 +117,7 @@ func (rp *remedyPlanner) reassignToExistingBrokers(partitions []model.TopicParti
 // abandonMoves returns a plan that abandons all running reassignments. Before Kafka 2.4, this is
 // the only way to stop one.
 func (rp *remedyPlanner) abandonMoves() Plan {
-	return sequence(rp.remove(znode.ReassignPartitionsPath), moveController()).
+	return sequence(rp.deleteZnodes(znode.ReassignPartitionsPath), moveController()).
 		withLowerRank().
 		withCaveat("Kafka before 2.4 cannot cancel a reassignment, so this abandons all of them. " +
 			"Their partitions will keep both the old and new replicas")
@@ -145,7 +145,7 @@ func (rp *remedyPlanner) eraseAllMoves(topic string) Plan {
 // eraseChosenMoves returns a plan, described by words, that removes the reassignments of the chosen
 // partitions from topic's znode.
 func (rp *remedyPlanner) eraseChosenMoves(words, topic string, chosen func(partition int32) bool) Plan {
-	return rp.rewrite(words, topic, func(partition int32, a *model.ReplicaAssignment) {
+	return rp.rewriteAssignment(words, topic, func(partition int32, a *model.ReplicaAssignment) {
 		if chosen(partition) {
 			a.Adding = nil
 			a.Removing = nil

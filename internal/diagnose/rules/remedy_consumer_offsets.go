@@ -14,9 +14,9 @@ import (
 // committed offset beyond the log end, and a hanging transaction. Findings of both kinds are made from
 // the symptoms in the brokers' responses, so the search for a finding's symptom always succeeds.
 
-// settleOverrun returns the plans for a consumer group whose committed offset is beyond the log end.
+// committedOffsetRemedies returns the plans for a consumer group whose committed offset is beyond the log end.
 // They are manual, because the operator must decide whether the group should skip records or reread them.
-func (rp *remedyPlanner) settleOverrun(f *finding.Finding) []Plan {
+func (rp *remedyPlanner) committedOffsetRemedies(f *finding.Finding) []Plan {
 	tp := partitionOf(f)
 	overruns := rp.answers().Symptoms.Overruns
 	i := slices.IndexFunc(overruns, func(o state.Overrun) bool { return o.TopicPartition() == tp })
@@ -40,9 +40,9 @@ func (rp *remedyPlanner) resetGroupToEarliest(group string, tp model.TopicPartit
 		"--topic", fmt.Sprintf("%s:%d", tp.Topic, tp.Partition),
 		"--reset-offsets", "--to-earliest", "--execute")
 	return planOf(action{
-		verb:    finding.ActionOther,
-		words:   fmt.Sprintf("stop group %s and reset its offset for %s", text.Printable(group), tp),
-		command: commandLine{program: consumerGroups, args: args},
+		verb:        finding.ActionOther,
+		description: fmt.Sprintf("stop group %s and reset its offset for %s", text.Printable(group), tp),
+		command:     commandLine{program: consumerGroupsProgram, args: args},
 	})
 }
 
@@ -55,21 +55,21 @@ func (rp *remedyPlanner) abortTransaction(f *finding.Finding) Plan {
 
 	transactionsTool := func(subcommand string, options ...string) commandLine {
 		args := slices.Concat(rp.bootstrapOption(), []string{subcommand}, partitionOptions(tp), options)
-		return commandLine{program: transactions, args: args}
+		return commandLine{program: transactionsProgram, args: args}
 	}
 
 	// The operator must confirm the finding first. If an ACL denies kstate access to individual
 	// transactional IDs, their transactions are hidden from it without any error.
 	confirm := planOf(action{
 		verb:        finding.ActionLook,
-		words:       "confirm this as a user with permission to describe all transactional ids",
+		description: "confirm this as a user with permission to describe all transactional ids",
 		command:     transactionsTool("find-hanging"),
 		preparatory: true,
 	})
 	abort := planOf(action{
-		verb:    finding.ActionRun,
-		words:   fmt.Sprintf("abort the transaction at offset %d of %s with kafka-transactions.sh", startOffset, tp),
-		command: transactionsTool("abort", "--start-offset", fmt.Sprint(startOffset)),
+		verb:        finding.ActionRun,
+		description: fmt.Sprintf("abort the transaction at offset %d of %s with kafka-transactions.sh", startOffset, tp),
+		command:     transactionsTool("abort", "--start-offset", fmt.Sprint(startOffset)),
 	})
 	return sequence(confirm, abort).withCaveat("read_committed consumers will never see that transaction's records")
 }

@@ -17,7 +17,7 @@ func (rp *remedyPlanner) startController([]*finding.Finding) []Proposal {
 	proposals := slices.Clone(rp.startProposals())
 
 	// "restart broker 1, which will then become the controller"
-	for _, restart := range rp.restartAny("which will then become the controller") {
+	for _, restart := range rp.restartAnyBroker("which will then become the controller") {
 		proposals = append(proposals, Proposal{Plan: restart, LastResort: true})
 	}
 
@@ -35,7 +35,7 @@ func (rp *remedyPlanner) startFirstBroker() Plan {
 	startAny := manualStartStep(nil, "start a broker") // nil, because no broker's ID is known
 
 	// The first controller creates /controller_epoch.
-	looksUnused := rp.isEmpty() && !rp.lookup(znode.ControllerEpochPath).Exists
+	looksUnused := rp.hasNoBrokersOrTopics() && !rp.lookupZnode(znode.ControllerEpochPath).Exists
 	if !looksUnused {
 		return startAny
 	}

@@ -15,9 +15,9 @@ import (
 // into a broker of kstate's simulated cluster (the lab), or draining a broker of its leaders. They are
 // planned from a frame.Frame, which is the dashboard's state at one moment.
 
-// repairLab returns the remedy for a lab broker that was killed or has injected faults, such as
+// undoLabFaults returns the remedy for a lab broker that was killed or has injected faults, such as
 // "unfreeze broker 2, and reconnect broker 2 to ZooKeeper".
-func repairLab(rp *remedyPlanner, current *frame.Frame, f *finding.Finding) []Plan {
+func undoLabFaults(rp *remedyPlanner, current *frame.Frame, f *finding.Finding) []Plan {
 	id := *f.Broker
 	i := slices.IndexFunc(current.Brokers, func(b history.BrokerStatus) bool { return b.ID == id })
 	broker := &current.Brokers[i]
@@ -82,6 +82,6 @@ func finishOrRestoreDrain(rp *remedyPlanner, current *frame.Frame, f *finding.Fi
 // dashboardOnlyPlan returns a list of one plan, whose action can be performed only from the dashboard.
 func dashboardOnlyPlan(description string, cmd command.Command) []Plan {
 	return []Plan{planOf(action{
-		verb: finding.ActionOther, words: description, dashboardCommands: []command.Command{cmd},
+		verb: finding.ActionOther, description: description, dashboardCommands: []command.Command{cmd},
 	})}
 }

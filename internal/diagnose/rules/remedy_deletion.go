@@ -40,16 +40,16 @@ func (rp *remedyPlanner) unblockDeletion(f *finding.Finding) []Plan {
 // data: start them with empty disks, or remove them from the topic's assignment.
 func (rp *remedyPlanner) deleteDespiteLostBrokers(topic string) (plans []Plan) {
 	// A broker with an unparsable registration looks dead, but may be running.
-	dead := slices.DeleteFunc(rp.downHosts(topic), rp.hasUnparsableRegistration)
+	dead := slices.DeleteFunc(rp.deadBrokersHosting(topic), rp.hasUnparsableRegistration)
 	if len(dead) == 0 {
 		return nil
 	}
 
-	// If a broker holds a partition's last copy, the plan that starts it (see bringBack) covers a lost disk.
+	// If a broker holds a partition's last copy, the plan that starts it (see startSafely) covers a lost disk.
 	startedTogether := rp.startGroup(dead)
 	if !slices.ContainsFunc(startedTogether, rp.holdsLastCopy) {
 		var kept []int32 // none of them has kept its disk
-		plans = append(plans, ifDisks(rp.startWithLostDisks(dead, dead), kept, dead))
+		plans = append(plans, withDiskCondition(rp.startWithLostDisks(dead, dead), kept, dead))
 	}
 
 	ifGone := text.Pluralf(len(dead), "if %s is gone for good", "if %s are gone for good", model.NameBrokers(dead))
@@ -65,7 +65,7 @@ func (rp *remedyPlanner) endReassignmentsBlockingDeletion(topic *model.Topic) (p
 		if !p.Reassigning {
 			continue
 		}
-		progress := rp.moveOf(model.TP(topic.Name, n), p)
+		progress := rp.reassignmentStatusOf(model.TP(topic.Name, n), p)
 		if progress.stage != targetsLagging {
 			continue
 		}
@@ -76,11 +76,11 @@ func (rp *remedyPlanner) endReassignmentsBlockingDeletion(topic *model.Topic) (p
 		}
 	}
 	if len(lagging) > 0 && allCanCatchUp {
-		plans = append(plans, waitFor(lagging...))
+		plans = append(plans, awaitSyncUnsimulated(lagging...))
 	}
 
 	// Before Kafka 2.4, reassignments can only be abandoned all at once, those of other topics included.
-	if rp.predates24() {
+	if rp.predatesKafka24() {
 		return append(plans, rp.abandonMoves())
 	}
 	return append(plans, sequence(rp.eraseAllMoves(topic.Name), moveController()))
@@ -92,12 +92,12 @@ func (rp *remedyPlanner) restartDeletion(topic string) Plan {
 
 	// The next controller will know only what is in ZooKeeper. Without a deletion request there, it
 	// would bring the topic back without its logs.
-	if !rp.lookup(znode.DeleteTopicPath(topic)).Exists {
+	if !rp.lookupZnode(znode.DeleteTopicPath(topic)).Exists {
 		plan = sequence(manualStep("request the deletion of %s again", topic), plan)
 	}
 
 	// rp may know only the controller's in-memory state. Its guard is a planner that has the znodes.
-	znodePlanner := cmp.Or(rp.guard, rp)
+	znodePlanner := cmp.Or(rp.znodePlanner, rp)
 	if blockers := znodePlanner.blockersInZnodes(topic); blockers != nil {
 		return plan.withCaveat("the new controller will then wait for " + znodePlanner.blockersText(blockers))
 	}
@@ -108,8 +108,8 @@ func (rp *remedyPlanner) restartDeletion(topic string) Plan {
 // plan is the same for every finding.
 func (rp *remedyPlanner) enableDeletion(*finding.Finding) Plan {
 	// LinkedIn's Kafka can also turn deletion off with a znode, /topic_deletion_flag.
-	if rp.deletionFlaggedOff() {
-		return sequence(rp.raiseFlag(), manualStep("delete the topic again"))
+	if rp.isDeletionDisabledByFlag() {
+		return sequence(rp.enableTopicDeletionFlag(), manualStep("delete the topic again"))
 	}
 
 	toRestart := []int32{} // not nil, which would mean that the operator chooses the brokers

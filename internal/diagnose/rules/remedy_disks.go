@@ -15,8 +15,8 @@ import (
 // Restarting a broker without a failed directory's data is dangerous if the broker is a partition's last
 // in-sync replica. It would lead with an empty log, and the other replicas would truncate all their records.
 
-// repairItsLogDir calls repairLogDir for the finding's broker.
-func repairItsLogDir(rp *remedyPlanner, f *finding.Finding) Plan {
+// repairLogDirOfFinding calls repairLogDir for the finding's broker.
+func repairLogDirOfFinding(rp *remedyPlanner, f *finding.Finding) Plan {
 	return rp.repairLogDir(*f.Broker)
 }
 
@@ -45,7 +45,7 @@ func (rp *remedyPlanner) repairLogDir(id int32) Plan {
 // out repair, and restarts the broker.
 func (rp *remedyPlanner) restartAfterDirRepair(id int32, repair Plan) Plan {
 	var identifyDir Plan
-	if rp.hasUnlocatedDirFailure(id) && !rp.answers().Informative() {
+	if rp.hasUnidentifiedFailedDir(id) && !rp.answers().Informative() {
 		identifyDir = askBrokers("query the brokers to find out which directory has failed")
 	}
 	diagnose := findCause(id, "a failed or full disk, its permissions, or too many open files", serverLog)
@@ -83,7 +83,7 @@ func (rp *remedyPlanner) giveUpLogDir(id int32, atRisk []model.TopicPartition) P
 		"it will lead with an empty log and ALL records will be lost", id)
 
 	elect := rp.electAwayFromFailedDir(id, atRisk)
-	elect.loses = atRisk // whichever replicas win
+	elect.mayLoseRecords = atRisk // whichever replicas win
 	return sequence(elect, dropDir(id), rp.restart(id)).withSideEffect(finding.LosesRecords, loss).withCaveat(caveat)
 }
 
@@ -98,7 +98,7 @@ func (rp *remedyPlanner) electAwayFromFailedDir(id int32, atRisk []model.TopicPa
 		}
 	}
 	noOthersOffline := len(atRisk) == rp.view.OfflinePartitionCount
-	return rp.electBest(atRisk, noOthersOffline)
+	return rp.electBestReplicas(atRisk, noOthersOffline)
 }
 
 // strayLogRemedies returns the plans for a stray log, one that isn't assigned to the broker that has it.
@@ -109,7 +109,7 @@ func (rp *remedyPlanner) strayLogRemedies(f *finding.Finding) []Plan {
 
 	if p := rp.view.Partition(tp); p != nil {
 		// A broker with no assigned replicas may be one of tp's dead brokers, restarted under a new ID.
-		if rp.view.Hosts(id) == 0 && overlap(rp.downBefore(id), rp.view.Assignment(tp).Replicas) {
+		if rp.view.Hosts(id) == 0 && overlap(rp.downBeforeNewcomer(id), rp.view.Assignment(tp).Replicas) {
 			return rp.restoreID(id)
 		}
 		if !p.IsOnline() {

@@ -13,24 +13,24 @@ import (
 // of every broker. Either somebody has edited the znode, or the controller reaches no broker.
 // Throughout, "stored" is the state in ZooKeeper and "reported" is the state on the brokers.
 
-// settleDispute returns the plans for a partition on which the brokers disagree with ZooKeeper.
-func (rp *remedyPlanner) settleDispute(tp model.TopicPartition, p *model.Partition) []Plan {
+// disputedStateRemedies returns the plans for a partition on which the brokers disagree with ZooKeeper.
+func (rp *remedyPlanner) disputedStateRemedies(tp model.TopicPartition, p *model.Partition) []Plan {
 	reported := rp.disputeOf(tp)
 	switch {
 	case rp.mayBePausedInDeletion(reported):
 		return rp.pausedDeletionRemedies(tp.Topic)
 
-	case rp.mayAwaitState(reported):
+	case rp.mayBeAwaitingUpdate(reported):
 		// The state znode is so recent that the brokers may not have applied it yet.
 		return []Plan{waitForBusyBrokers()}
 
 	case reported.Missing:
 		// No broker knows the partition.
-		return append(rp.forgetEarlierDeletion(tp.Topic), rp.makeControllerHeard()...)
+		return append(rp.forgetEarlierDeletion(tp.Topic), rp.ignoredControllerRemedies()...)
 
-	case rp.areBehind(reported) && rp.predatesController(tp):
+	case rp.brokersAreBehindZnode(reported) && rp.statePredatesController(tp):
 		// This controller sent the state when it took over, so another one would fare no better.
-		return rp.makeControllerHeard()
+		return rp.ignoredControllerRemedies()
 
 	default:
 		return rp.resendStateRemedies(p.Leadership, reported)
@@ -52,7 +52,7 @@ func (rp *remedyPlanner) pausedDeletionRemedies(topic string) []Plan {
 // where possible.
 func (rp *remedyPlanner) resendStateRemedies(stored *model.LeaderIsrAndControllerEpoch, reported *state.ReportedPartition) []Plan {
 	resend := moveController()
-	if rp.epochIsTooLow() {
+	if rp.controllerEpochIsTooLow() {
 		resend = rp.raiseEpoch()
 	}
 
@@ -63,13 +63,13 @@ func (rp *remedyPlanner) resendStateRemedies(stored *model.LeaderIsrAndControlle
 		return []Plan{resend.withCondition(condition).withoutSimulation()}
 	}
 
-	if rp.isCredible(reported) && !isStoredStateSafeToSend(stored, reported) {
-		resend = sequence(rp.writeReported(reported), resend)
+	if rp.isReportCredible(reported) && !isStoredStateSafeToSend(stored, reported) {
+		resend = sequence(rp.writeReportedState(reported), resend)
 	}
 
 	// Brokers with an older leader epoch than the znode may not be receiving the controller's requests.
-	if rp.areBehind(reported) {
-		return []Plan{resend, rp.reachAllBrokers()}
+	if rp.brokersAreBehindZnode(reported) {
+		return []Plan{resend, rp.repairControllerConnections()}
 	}
 	return []Plan{resend}
 }
@@ -86,9 +86,9 @@ func isStoredStateSafeToSend(stored *model.LeaderIsrAndControllerEpoch, reported
 	return wouldBeAccepted && leaderIsInSync && membersAreInSync
 }
 
-// writeReported returns a plan that writes the leader and ISR reported by the brokers to the state znode. It
+// writeReportedState returns a plan that writes the leader and ISR reported by the brokers to the state znode. It
 // also raises the leader epoch so that the brokers will accept the state from the next controller.
-func (rp *remedyPlanner) writeReported(reported *state.ReportedPartition) Plan {
+func (rp *remedyPlanner) writeReportedState(reported *state.ReportedPartition) Plan {
 	tp := reported.TopicPartition()
 	repaired := *rp.view.Leadership(tp)
 	repaired.Leader = reported.Leader
@@ -97,5 +97,5 @@ func (rp *remedyPlanner) writeReported(reported *state.ReportedPartition) Plan {
 
 	path := znode.TopicPartitionStatePath(tp)
 	data := znode.EncodePartitionState(repaired)
-	return rp.write("write the brokers' view of the leader and ISR to "+path, path, data)
+	return rp.writeZnode("write the brokers' view of the leader and ISR to "+path, path, data)
 }

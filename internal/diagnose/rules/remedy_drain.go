@@ -13,23 +13,23 @@ import (
 // is to hand those leaderships to other replicas. That needs no access to its host, and leaves its process
 // there to be examined.
 
-// drainingFirst returns the alternative plans for a hung broker, given the plan that repairs it. If a
+// drainBeforeRepair returns the alternative plans for a hung broker, given the plan that repairs it. If a
 // drain would restore writes, the first plan drains the broker, repairs it and moves leadership back.
 // The last plan is always the repair alone.
-func (rp *remedyPlanner) drainingFirst(id int32, repair Plan) []Plan {
+func (rp *remedyPlanner) drainBeforeRepair(id int32, repair Plan) []Plan {
 	if !rp.drainRestoresWrites(id) {
 		return []Plan{repair}
 	}
 
 	drain := planOf(action{
-		verb:    finding.ActionRun,
-		words:   fmt.Sprintf("move leadership off broker %d; writes resume once it has left the ISRs", id),
-		command: kstate("elect drain", []string{fmt.Sprint(id)}),
+		verb:        finding.ActionRun,
+		description: fmt.Sprintf("move leadership off broker %d; writes resume once it has left the ISRs", id),
+		command:     kstate("elect drain", []string{fmt.Sprint(id)}),
 	})
 	restore := planOf(action{
-		verb:    finding.ActionRun,
-		words:   "once it is in sync, give leadership back with the file that the drain has saved",
-		command: kstate("elect restore", []string{placeholder}), // the operator fills in the file
+		verb:        finding.ActionRun,
+		description: "once it is in sync, give leadership back with the file that the drain has saved",
+		command:     kstate("elect restore", []string{placeholder}), // the operator fills in the file
 	})
 	return []Plan{sequence(drain, repair, restore), repair}
 }
@@ -38,7 +38,7 @@ func (rp *remedyPlanner) drainingFirst(id int32, repair Plan) []Plan {
 // it leads accept acks=all writes again. It returns false if there are no such partitions.
 func (rp *remedyPlanner) drainRestoresWrites(id int32) bool {
 	// The elections need a working controller.
-	controllerIsHealthy := rp.controllerTrouble() == "" && rp.brokerFault(rp.controllerStatus().ID) == ""
+	controllerIsHealthy := rp.controllerProblem() == "" && rp.brokerFault(rp.controllerStatus().ID) == ""
 	if !controllerIsHealthy || rp.facts.Hold.Paused {
 		return false
 	}

@@ -20,9 +20,9 @@ const safeLeaderEpoch = 1_000_000
 // maxStateCreationDelay is how long a controller may take to create a new partition's state znode.
 const maxStateCreationDelay = 10 * time.Second
 
-// raiseLowEpochs is a Proposer for partitions whose followers may be stuck because the leader epoch
+// proposeHigherLeaderEpochs is a Proposer for partitions whose followers may be stuck because the leader epoch
 // is too low. It proposes a single plan for all of them.
-func raiseLowEpochs(rp *remedyPlanner, findings []*finding.Finding) (proposals []Proposal) {
+func proposeHigherLeaderEpochs(rp *remedyPlanner, findings []*finding.Finding) (proposals []Proposal) {
 	var stuckFindings []*finding.Finding
 	var stuckPartitions []model.TopicPartition
 	for _, f := range findings {
@@ -61,7 +61,7 @@ func (rp *remedyPlanner) raiseLeaderEpochs(partitions []model.TopicPartition) []
 		data := znode.EncodePartitionState(leadership)
 
 		description := fmt.Sprintf("raise the leader epoch for %s", tp)
-		writes = append(writes, rp.write(description, znode.TopicPartitionStatePath(tp), data))
+		writes = append(writes, rp.writeZnode(description, znode.TopicPartitionStatePath(tp), data))
 		raised = append(raised, tp)
 	}
 	if len(raised) == 0 {

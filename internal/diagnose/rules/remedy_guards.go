@@ -18,7 +18,7 @@ import (
 // CancelFirst prepends steps that cancel the deletion of the given topics, so that p doesn't resume
 // it. It returns p unchanged if topics is empty or a new controller would fail to start.
 func (rp *remedyPlanner) CancelFirst(p Plan, topics []string) Plan {
-	if len(topics) == 0 || !rp.hasSuccessor() {
+	if len(topics) == 0 || !rp.newControllerCanStart() {
 		return p
 	}
 	return sequence(rp.cancelDeletion(topics...), p)
@@ -35,7 +35,7 @@ func (rp *remedyPlanner) DisableUncleanFirst(p Plan, endangered []model.TopicPar
 // or p deliberately loses the partition's records.
 func (rp *remedyPlanner) topicsToProtect(p Plan, endangered []model.TopicPartition) []string {
 	lossAccepted := map[model.TopicPartition]bool{}
-	for _, tp := range p.loses {
+	for _, tp := range p.mayLoseRecords {
 		lossAccepted[tp] = true
 	}
 	atRisk := slices.DeleteFunc(slices.Clone(endangered), func(tp model.TopicPartition) bool {
@@ -46,7 +46,7 @@ func (rp *remedyPlanner) topicsToProtect(p Plan, endangered []model.TopicPartiti
 
 // topicsThatMayElectUnclean returns those of the given topics for which unclean election is enabled or unknown.
 func (rp *remedyPlanner) topicsThatMayElectUnclean(topics []string) []string {
-	isKnownDisabled := func(topic string) bool { return !rp.mayBeUnclean(topic) }
+	isKnownDisabled := func(topic string) bool { return !rp.mayAllowUncleanElection(topic) }
 	return slices.DeleteFunc(slices.Clone(topics), isKnownDisabled)
 }
 
@@ -63,9 +63,9 @@ func (rp *remedyPlanner) CatchUpFirst(p Plan, partitions []model.TopicPartition)
 	// startGroup picks the dead ones, and adds any other dead brokers without which starting them is unsafe.
 	if dead := rp.startGroup(behind); len(dead) > 0 {
 		andWait := text.Pluralf(len(dead), " and wait until it is in sync", " and wait until they are in sync")
-		steps = append(steps, rp.bringBack(dead).withTextAppended("%s", andWait))
+		steps = append(steps, rp.startSafely(dead).withTextAppended("%s", andWait))
 	}
-	if live := model.Without(behind, rp.downOf(behind)); len(live) > 0 {
+	if live := model.Without(behind, rp.downBrokersAmong(behind)); len(live) > 0 {
 		steps = append(steps, awaitSync(AwaitReplica, live...))
 	}
 
@@ -111,6 +111,6 @@ func (rp *remedyPlanner) restartToClearEpochs(ids []int32) Plan {
 	restart := rp.restart(distinct...).withTextAppended(" to clear the old leader epoch")
 
 	// The ISRs were lost with the state znodes, so a new leader may lack records.
-	return rp.withUnknownISRWarning(restart, rp.statelessPartitions()).withCaveat(
+	return rp.withUnknownISRWarning(restart, rp.partitionsWithoutState()).withCaveat(
 		"if followers stay out of sync afterwards, kstate audit will print the commands to raise the leader epoch")
 }

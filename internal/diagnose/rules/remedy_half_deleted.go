@@ -25,18 +25,18 @@ import (
 func (rp *remedyPlanner) cancelHalfDeletions() Plan {
 	var topics []string
 	var dead []int32
-	for _, topic := range rp.suspectedTopics() {
+	for _, topic := range rp.possiblyHalfDeletedTopics() {
 		if rp.needsCancelling(topic) {
 			topics = append(topics, topic)
-			dead = append(dead, rp.downHosts(topic)...)
+			dead = append(dead, rp.deadBrokersHosting(topic)...)
 		}
 	}
 	toStart := rp.startGroup(dead) // includes any other dead brokers that must start with them
 
 	// If some of the brokers can't start yet, use the usual plan for dead brokers, which postpones their
 	// start. WithFirstAid later adds the cancellation to that plan.
-	if rp.mustQueryBeforeStarting(toStart) || rp.startLast(toStart) != nil {
-		return rp.bringBack(toStart)
+	if rp.mustQueryBeforeStarting(toStart) || rp.brokersToStartLast(toStart) != nil {
+		return rp.startSafely(toStart)
 	}
 	return rp.cancelToKeepLogs(topics, rp.startInOrder(toStart, rp.leaderlessPartitions()))
 }
@@ -50,7 +50,7 @@ func (rp *remedyPlanner) cancelToKeepLogs(topics []string, startPlan Plan) Plan 
 	cmd := &cancel.actions[0].command
 	cmd.args = append(cmd.args, "--ask-brokers")
 
-	if !slices.ContainsFunc(topics, rp.cancelNeedsElection) {
+	if !slices.ContainsFunc(topics, rp.cancellationNeedsElection) {
 		return sequence(cancel, startPlan)
 	}
 
@@ -62,12 +62,12 @@ func (rp *remedyPlanner) cancelToKeepLogs(topics []string, startPlan Plan) Plan 
 	if lastAction := startPlan.actions[len(startPlan.actions)-1]; !lastAction.isReadOnly() {
 		startPlan = sequence(startPlan, rp.auditToCompareLogs())
 	}
-	return sequence(disableUnclean, cancel, startPlan.without(disableUnclean))
+	return sequence(disableUnclean, cancel, startPlan.withoutActionsOf(disableUnclean))
 }
 
-// lookForLogs proposes checking whether a possibly half-deleted topic still has its logs, and then
+// proposeCheckingLogs proposes checking whether a possibly half-deleted topic still has its logs, and then
 // moving the controller. Moving the controller is the right fix only if the logs still exist.
-func (rp *remedyPlanner) lookForLogs(findings []*finding.Finding) []Proposal {
+func (rp *remedyPlanner) proposeCheckingLogs(findings []*finding.Finding) []Proposal {
 	check := askBrokers("query the brokers to see whether they still have the logs")
 	if rp.answers().Informative() { // they have already responded to a query
 		check = inspectionStep("check the brokers' disks to see whether the in-sync replicas still have their logs")
@@ -82,23 +82,23 @@ func (rp *remedyPlanner) mustQueryBeforeStarting(dead []int32) bool {
 	if rp.answers().Asked() || len(rp.view.Live()) == 0 {
 		return false
 	}
-	for _, topic := range rp.suspectedTopics() {
+	for _, topic := range rp.possiblyHalfDeletedTopics() {
 		// This leaves out a topic whose leaders the controller may just not have elected yet.
 		_, looksDeleted := rp.suspectsDeletion(topic)
-		if (looksDeleted || rp.doubtfulOutages()[topic]) && overlap(rp.downHosts(topic), dead) {
+		if (looksDeleted || rp.doubtfulOutages()[topic]) && overlap(rp.deadBrokersHosting(topic), dead) {
 			return true
 		}
 	}
 	return false
 }
 
-// startLast returns those of the given dead brokers that should start after the rest, because the
+// brokersToStartLast returns those of the given dead brokers that should start after the rest, because the
 // deletion may have emptied their logs. Such a broker is in the ISR of a half-deleted partition, but may
 // have been up when the deletion began. If that holds for all of the brokers or for none, it returns nil.
-func (rp *remedyPlanner) startLast(dead []int32) []int32 {
+func (rp *remedyPlanner) brokersToStartLast(dead []int32) []int32 {
 	mayBeEmptied := map[int32]bool{}
 	for _, p := range rp.leaderlessPartitions() {
-		if rp.willLoseISR(p.TopicPartition) {
+		if rp.cancellationEmptiesISR(p.TopicPartition) {
 			for _, id := range p.deadInSync {
 				mayBeEmptied[id] = true
 			}
@@ -117,9 +117,9 @@ func (rp *remedyPlanner) startLast(dead []int32) []int32 {
 	return last
 }
 
-// willLoseISR reports whether tp's deletion must be cancelled before its brokers start, and
+// cancellationEmptiesISR reports whether tp's deletion must be cancelled before its brokers start, and
 // cancelling will empty its ISR. That happens if several replicas may still have the records.
-func (rp *remedyPlanner) willLoseISR(tp model.TopicPartition) bool {
+func (rp *remedyPlanner) cancellationEmptiesISR(tp model.TopicPartition) bool {
 	return rp.needsCancelling(tp.Topic) && rp.cancellationOf(tp).NeedsElection()
 }
 
@@ -128,25 +128,25 @@ func (rp *remedyPlanner) willLoseISR(tp model.TopicPartition) bool {
 func queryBeforeStarting(ids []int32) Plan {
 	query := askBrokers(fmt.Sprintf("query the brokers before you start %s, and follow the advice that you get then",
 		model.NameBrokers(ids)))
-	query.postponed = ids
+	query.postponedStarts = ids
 	return query
 }
 
 // auditBeforeStarting returns a step that postpones the start of the given brokers until the next audit.
 func auditBeforeStarting(ids []int32) Plan {
 	plan := auditAgain().withTextAppended(" before you start %s", model.NameBrokers(ids))
-	plan.postponed = ids
+	plan.postponedStarts = ids
 	return plan
 }
 
-// suspectedTopics returns the sorted topics that are or may be half-deleted.
-func (rp *remedyPlanner) suspectedTopics() []string {
+// possiblyHalfDeletedTopics returns the sorted topics that are or may be half-deleted.
+func (rp *remedyPlanner) possiblyHalfDeletedTopics() []string {
 	topics := slices.Concat(sortedKeys(rp.halfDeleted()), sortedKeys(rp.doubtfulOutages()))
 	slices.Sort(topics)
 	return slices.Compact(topics)
 }
 
-// downHosts returns the dead brokers that have replicas of topic.
-func (rp *remedyPlanner) downHosts(topic string) []int32 {
-	return rp.downOf(rp.topicHosts(topic))
+// deadBrokersHosting returns the dead brokers that have replicas of topic.
+func (rp *remedyPlanner) deadBrokersHosting(topic string) []int32 {
+	return rp.downBrokersAmong(rp.topicHosts(topic))
 }

@@ -12,22 +12,22 @@ import (
 // may not appear in any znode, and no request reveals it, so kstate has to go by indirect evidence.
 // Kafka: ReplicaManager.maybeUpdateMetadataCache.
 
-// makeControllerHeard returns plans for a controller whose requests have no effect on any broker. They
+// ignoredControllerRemedies returns plans for a controller whose requests have no effect on any broker. They
 // cover three causes: its connections fail, it sends nothing, or its epoch is too low. The epoch has to
 // be raised by hand, because moving the controller raises it by only one.
-func (rp *remedyPlanner) makeControllerHeard() []Plan {
-	if rp.epochIsTooLow() {
+func (rp *remedyPlanner) ignoredControllerRemedies() []Plan {
+	if rp.controllerEpochIsTooLow() {
 		return []Plan{rp.raiseEpoch()}
 	}
 
-	repair := rp.reachAllBrokers()
+	repair := rp.repairControllerConnections()
 	move := moveController().
 		withCondition("if the controller's log shows no attempt to send its requests").
 		withCaveat(newConnectionsCaveat).
 		withoutSimulation()
 
 	// Raising the epoch comes first only if there is evidence that it is the cause.
-	if rp.epochWasReset() {
+	if rp.controllerEpochWasReset() {
 		raise := rp.raiseEpoch().withCaveat(
 			znode.ControllerEpochPath + " was deleted and recreated, so the brokers may remember a higher epoch")
 		return []Plan{raise, repair, move}
@@ -37,8 +37,8 @@ func (rp *remedyPlanner) makeControllerHeard() []Plan {
 	return []Plan{repair, move, raise}
 }
 
-// reachAllBrokers returns a plan that finds out why the controller's requests fail, and repairs that.
-func (rp *remedyPlanner) reachAllBrokers() Plan {
+// repairControllerConnections returns a plan that finds out why the controller's requests fail, and repairs that.
+func (rp *remedyPlanner) repairControllerConnections() Plan {
 	const causes = "unsent requests, brokers that remember a higher controller epoch, or else " + connectionFaults
 	receiver := rp.firstResponder() // its log files are used if the controller has none to read
 	diagnose := rp.findCauseAtController(receiver, causes)
@@ -55,7 +55,7 @@ func (rp *remedyPlanner) reachAllBrokers() Plan {
 // deletion request are removed by hand. Kafka: KafkaController.processTopicChange.
 func (rp *remedyPlanner) forgetEarlierDeletion(topic string) []Plan {
 	isKnownToPredate27 := rp.releases().Lacks(model.IBP_2_7_IV0)
-	if !isKnownToPredate27 || rp.epochIsTooLow() {
+	if !isKnownToPredate27 || rp.controllerEpochIsTooLow() {
 		return nil
 	}
 
@@ -65,18 +65,18 @@ func (rp *remedyPlanner) forgetEarlierDeletion(topic string) []Plan {
 	return []Plan{move.withoutSimulation()}
 }
 
-// epochIsTooLow reports whether /controller_epoch is missing or is lower than the
+// controllerEpochIsTooLow reports whether /controller_epoch is missing or is lower than the
 // controller epoch in some partition's state znode.
-func (rp *remedyPlanner) epochIsTooLow() bool {
+func (rp *remedyPlanner) controllerEpochIsTooLow() bool {
 	if rp.EpochMissing() {
 		return true
 	}
-	return !rp.epochUnknown() && rp.view.Epoch < HighestEpoch(rp.view)
+	return !rp.epochUnknown() && rp.view.Epoch < HighestStateEpoch(rp.view)
 }
 
-// epochWasReset reports whether /controller_epoch was created after some topic's
+// controllerEpochWasReset reports whether /controller_epoch was created after some topic's
 // partitions znode, which means that it was deleted and recreated.
-func (rp *remedyPlanner) epochWasReset() bool {
+func (rp *remedyPlanner) controllerEpochWasReset() bool {
 	if rp.facts.Snapshot == nil {
 		return false
 	}

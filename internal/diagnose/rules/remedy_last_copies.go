@@ -24,9 +24,9 @@ func (rp *remedyPlanner) salvageLostRecords(f *finding.Finding) Plan {
 	return inspectionStep("find out which records the producers need to resend, because Kafka can't recover them")
 }
 
-// saveLastCopies returns a step to run before p that backs up the logs whose lost records p
+// saveLogsBefore returns a step to run before p that backs up the logs whose lost records p
 // might cause to be truncated. The plan is empty if there are no such logs.
-func (rp *remedyPlanner) saveLastCopies(p Plan) Plan {
+func (rp *remedyPlanner) saveLogsBefore(p Plan) Plan {
 	save := rp.saveLogs(rp.mayResumeFetchingAfter(p))
 
 	// The dashboard can start only simulated brokers, which have no files to save. An empty list of
@@ -58,13 +58,13 @@ func (rp *remedyPlanner) saveLogs(ids []int32) Plan {
 	}
 
 	format := "save a copy of the logs for %s on %s"
-	if len(partitions) > FewLines+1 { // too many for NamePartitions to list each one
+	if len(partitions) > ShortListLen+1 { // too many for NamePartitions to list each one
 		format = "save a copy of the logs for %s on %s (kstate audit --limit 0 lists them all)"
 	}
 	save := planOf(action{
-		verb:    finding.ActionSaveLogs,
-		brokers: brokers,
-		words:   fmt.Sprintf(format, NamePartitions(partitions), model.NameBrokers(brokers)),
+		verb:        finding.ActionSaveLogs,
+		brokers:     brokers,
+		description: fmt.Sprintf(format, NamePartitions(partitions), model.NameBrokers(brokers)),
 	})
 	return save.withCaveat("as soon as a replica follows a leader, it deletes any records that the leader doesn't have")
 }

@@ -50,22 +50,22 @@ func (rp *remedyPlanner) balanceUnlessDrained() Plan {
 func (rp *remedyPlanner) whyNotElectable(tp model.TopicPartition) string {
 	preferred := rp.view.Assignment(tp).Replicas[0]
 	if rp.view.KRaft && !rp.view.IsLive(preferred) {
-		return rp.electionObstacle(tp) // which calls the broker out of sync, whatever else is known of it
+		return rp.whyKafkaWouldNotElect(tp) // which calls the broker out of sync, whatever else is known of it
 	}
 
 	// kstate's own safety checks come before Kafka's conditions.
-	if why := rp.objection(tp, preferred); why != "" {
+	if why := rp.whyUnfitToLead(tp, preferred); why != "" {
 		return why
 	}
-	if rp.flapRoot(tp, preferred) != "" {
+	if rp.flappingRootCause(tp, preferred) != "" {
 		return fmt.Sprintf("broker %d is flapping", preferred)
 	}
-	return rp.electionObstacle(tp)
+	return rp.whyKafkaWouldNotElect(tp)
 }
 
-// electionObstacle returns the reason why Kafka's preferred election wouldn't elect tp's
+// whyKafkaWouldNotElect returns the reason why Kafka's preferred election wouldn't elect tp's
 // preferred replica, or "" if it would. Unlike whyNotElectable, it ignores kstate's own safety checks.
-func (rp *remedyPlanner) electionObstacle(tp model.TopicPartition) string {
+func (rp *remedyPlanner) whyKafkaWouldNotElect(tp model.TopicPartition) string {
 	preferred := rp.view.Assignment(tp).Replicas[0]
 	if rp.view.KRaft && !rp.view.IsLive(preferred) {
 		return fmt.Sprintf("broker %d is not in sync", preferred)
@@ -77,6 +77,6 @@ func (rp *remedyPlanner) electionObstacle(tp model.TopicPartition) string {
 		return rp.describeDown(preferred)
 	}
 
-	dryRun := rp.preview(tp, model.PreferredStrategy)
+	dryRun := rp.previewElection(tp, model.PreferredStrategy)
 	return dryRun.Why
 }

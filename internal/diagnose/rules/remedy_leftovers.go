@@ -20,11 +20,11 @@ import (
 // plans begin with how to tell them apart, usually by comparing the topic ID in a broker's log
 // directory with the one in ZooKeeper. Each method named if* returns a copy of a plan with such a condition.
 
-// repairLeftover returns the plans for a partition that has logs but no state znode. If the
+// statelessPartitionRemedies returns the plans for a partition that has logs but no state znode. If the
 // partition may just be new, the plans start by checking that the logs really exist.
-func (rp *remedyPlanner) repairLeftover(tp model.TopicPartition) []Plan {
+func (rp *remedyPlanner) statelessPartitionRemedies(tp model.TopicPartition) []Plan {
 	plans := rp.repairByLikelyCause(tp)
-	if !rp.mayBeNew(tp) {
+	if !rp.mayBeUninitialized(tp) {
 		return plans
 	}
 
@@ -37,7 +37,7 @@ func (rp *remedyPlanner) repairLeftover(tp model.TopicPartition) []Plan {
 				"and moving the controller without restarting them can stop all writes to it")
 		return []Plan{query}
 
-	case rp.leftover(tp) == state.EarlierTopic:
+	case rp.leftoverData(tp) == state.EarlierTopic:
 		// The first plan's condition already makes the operator look at the logs.
 		first := plans[0].
 			withCaveat("if there are no such logs, controller.log will show why the states were not written")
@@ -57,7 +57,7 @@ func (rp *remedyPlanner) repairByLikelyCause(tp model.TopicPartition) []Plan {
 	if !slices.Contains(partitions, tp) {
 		partitions = []model.TopicPartition{tp}
 	}
-	if rp.leftover(tp) == state.LostState {
+	if rp.leftoverData(tp) == state.LostState {
 		return rp.repairLostState(partitions)
 	}
 	return rp.repairRecreatedTopic(partitions)
@@ -67,7 +67,7 @@ func (rp *remedyPlanner) repairByLikelyCause(tp model.TopicPartition) []Plan {
 // controller writes them in the first, and the operator in the second.
 func (rp *remedyPlanner) repairLostState(partitions []model.TopicPartition) []Plan {
 	byController := rp.recreateStateZnodes()
-	byHand := rp.withUnknownISRWarning(rp.writeStateBack(partitions...), partitions)
+	byHand := rp.withUnknownISRWarning(rp.rewriteStateZnodes(partitions...), partitions)
 	return []Plan{rp.ifStatesWereLost(byController), rp.ifSameTopicID(byHand, partitions[0])}
 }
 
@@ -84,7 +84,7 @@ func (rp *remedyPlanner) repairRecreatedTopic(partitions []model.TopicPartition)
 		return plans // kstate doesn't delete Kafka's internal topics
 	}
 
-	recreate := sequence(moveController(), rp.recreate(topic))
+	recreate := sequence(moveController(), rp.recreateTopic(topic))
 	return append(plans, firstThatApplies(rp.ifOtherTopicID(recreate, partitions), restoreInstead))
 }
 
@@ -92,7 +92,7 @@ func (rp *remedyPlanner) repairRecreatedTopic(partitions []model.TopicPartition)
 // state znodes, and then restarts the affected brokers.
 func (rp *remedyPlanner) recreateStateZnodes() Plan {
 	toRestart := map[int32]bool{}
-	for _, tp := range rp.statelessPartitions() {
+	for _, tp := range rp.partitionsWithoutState() {
 		for _, id := range rp.liveReplicas(tp) {
 			toRestart[id] = true
 		}
@@ -116,7 +116,7 @@ func (rp *remedyPlanner) withUnknownISRWarning(p Plan, partitions []model.TopicP
 
 	warning := fmt.Sprintf("records from %s will be lost if any of its replicas was not in sync "+
 		"(ZooKeeper no longer shows which were)", NamePartitions(replicated))
-	p.loses = slices.Concat(p.loses, replicated)
+	p.mayLoseRecords = slices.Concat(p.mayLoseRecords, replicated)
 	return p.withSideEffect(finding.LosesRecords, warning)
 }
 
@@ -124,18 +124,18 @@ func (rp *remedyPlanner) withUnknownISRWarning(p Plan, partitions []model.TopicP
 // confirm that the znodes were lost and that the topics weren't recreated. This matters because p restarts
 // brokers, and any broker that is still serving the earlier topic would stop serving it.
 func (rp *remedyPlanner) ifStatesWereLost(p Plan) Plan {
-	topicsWithID := slices.DeleteFunc(topicsOf(rp.statelessPartitions()), func(topic string) bool {
+	topicsWithID := slices.DeleteFunc(topicsOf(rp.partitionsWithoutState()), func(topic string) bool {
 		return rp.view.Topic(topic).ID.IsZero()
 	})
 	if len(topicsWithID) == 0 {
-		return rp.ifLogsExist(p, rp.statelessPartitions()...)
+		return rp.ifLogsExist(p, rp.partitionsWithoutState()...)
 	}
 
 	// Spell out the check for the first topic, and only name the others.
 	partitions := rp.statelessPartitionsOf(topicsWithID[0])
 	p = rp.ifSameTopicID(p, partitions[0])
 	if len(topicsWithID) > 1 {
-		p.condition += ", and likewise for " + text.FirstOf(topicsWithID[1:], FewLines, ", ")
+		p.condition += ", and likewise for " + text.FirstOf(topicsWithID[1:], ShortListLen, ", ")
 	}
 
 	// Cover the other outcome of the check, unless p already has an alternative.
@@ -164,7 +164,7 @@ func (rp *remedyPlanner) ifOtherTopicID(p Plan, partitions []model.TopicPartitio
 	condition := fmt.Sprintf("if %s has a topic id other than %s (the topic was removed by hand and recreated)",
 		rp.topicIDFile(partitions[0]), topic.ID)
 
-	p.loses = partitions
+	p.mayLoseRecords = partitions
 	return p.withSideEffect(finding.LosesAll, warning).withCondition(condition)
 }
 
@@ -172,11 +172,11 @@ func (rp *remedyPlanner) ifOtherTopicID(p Plan, partitions []model.TopicPartitio
 // partitions have no state znode and may simply be new. If any of them is known to have existed
 // before, it returns p unchanged.
 func (rp *remedyPlanner) ifLogsExist(p Plan, partitions ...model.TopicPartition) Plan {
-	existedBefore := func(tp model.TopicPartition) bool { return !rp.mayBeNew(tp) }
+	existedBefore := func(tp model.TopicPartition) bool { return !rp.mayBeUninitialized(tp) }
 	if len(partitions) == 0 || slices.ContainsFunc(partitions, existedBefore) {
 		return p
 	}
-	return p.withCondition("if the brokers have logs for " + text.FirstOf(topicsOf(partitions), FewLines, ", "))
+	return p.withCondition("if the brokers have logs for " + text.FirstOf(topicsOf(partitions), ShortListLen, ", "))
 }
 
 // topicIDFile says where the brokers store the topic ID of tp's logs, as in
@@ -187,16 +187,16 @@ func (rp *remedyPlanner) topicIDFile(tp model.TopicPartition) string {
 
 // statelessPartitionsOf returns topic's partitions that have logs but no state znode.
 func (rp *remedyPlanner) statelessPartitionsOf(topic string) []model.TopicPartition {
-	return slices.DeleteFunc(slices.Clone(rp.statelessPartitions()), func(tp model.TopicPartition) bool {
+	return slices.DeleteFunc(slices.Clone(rp.partitionsWithoutState()), func(tp model.TopicPartition) bool {
 		return tp.Topic != topic
 	})
 }
 
-// findStateless returns the partitions that appear to have logs on the brokers but have no state znode.
-func (rp *remedyPlanner) findStateless() (partitions []model.TopicPartition) {
+// findStatelessPartitions returns the partitions that appear to have logs on the brokers but have no state znode.
+func (rp *remedyPlanner) findStatelessPartitions() (partitions []model.TopicPartition) {
 	for tp, p := range partitionsNotBeingDeleted(rp.view) {
 		hasNoStateZnode := p.Leadership == nil && p.Unreadable == ""
-		if hasNoStateZnode && rp.leftover(tp) != state.NoLeftover {
+		if hasNoStateZnode && rp.leftoverData(tp) != state.NoLeftover {
 			partitions = append(partitions, tp)
 		}
 	}

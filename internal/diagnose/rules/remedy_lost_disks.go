@@ -36,7 +36,7 @@ func (rp *remedyPlanner) startWithLostDisks(group, lost []int32) Plan {
 	disableUnclean := rp.disableUnclean(topicsOf(impact.riskUnclean))
 	cleanElections := rp.electIntactReplicas(kept, impact)
 	noOthersOffline := !impact.othersStayOffline
-	uncleanElections := rp.electBest(impact.needUnclean, noOthersOffline)
+	uncleanElections := rp.electBestReplicas(impact.needUnclean, noOthersOffline)
 
 	startLost := startEmpty(lost...)
 	if uncleanElections.actions != nil {
@@ -44,7 +44,7 @@ func (rp *remedyPlanner) startWithLostDisks(group, lost []int32) Plan {
 		startLost = startLost.withTextAppended(" once the election has succeeded")
 	}
 
-	unavoidableLoss := Plan{loses: impact.emptied} // has no steps
+	unavoidableLoss := Plan{mayLoseRecords: impact.emptied} // has no steps
 	return sequence(unavoidableLoss, disableUnclean, cleanElections, uncleanElections, startLost)
 }
 
@@ -58,7 +58,7 @@ func (rp *remedyPlanner) electIntactReplicas(kept []int32, impact diskLossImpact
 	}
 
 	// startInOrder starts the brokers in stages, and waits for every stage but the last.
-	stages, _ := startOrder(kept, impact.intact)
+	stages, _ := planStartStages(kept, impact.intact)
 	lastStage := stages[len(stages)-1]
 	andWait := text.Pluralf(len(lastStage), " and wait until it is up", " and wait until they are up")
 	return rp.startInOrder(kept, impact.intact).withTextAppended("%s", andWait)
@@ -70,7 +70,7 @@ func (rp *remedyPlanner) electIntactReplicas(kept []int32, impact diskLossImpact
 func (rp *remedyPlanner) cleanElectionMayFail(lost []int32) bool {
 	for _, p := range rp.leaderlessPartitions() {
 		mustElectFirst := p.awaitsElection && overlap(p.deadInSync, lost)
-		if mustElectFirst && rp.doubtfulWriters(p.TopicPartition) != nil {
+		if mustElectFirst && rp.unverifiedStateWriters(p.TopicPartition) != nil {
 			return true
 		}
 	}
@@ -85,7 +85,7 @@ type diskLossImpact struct {
 	needsFailover bool
 
 	// intact holds the partitions with an in-sync replica that starts with its data.
-	intact []leaderless
+	intact []leaderlessPartition
 
 	// needUnclean holds the partitions whose starting in-sync replicas are all empty, but that have
 	// another replica to elect. mustCompareLogs is set if one of them has several such replicas, and
@@ -121,7 +121,7 @@ func (rp *remedyPlanner) assessDiskLoss(kept, lost []int32) (impact diskLossImpa
 			// lost one. So if no broker is up, an intact in-sync replica has to start first.
 			// Kafka: ReplicaStateMachine.startup.
 			if hasLostInSync && len(rp.view.Live()) == 0 {
-				p.riskyToStart = model.Without(kept, p.deadInSync) // p is a copy; startOrder starts these later
+				p.riskyToStart = model.Without(kept, p.deadInSync) // p is a copy; planStartStages starts these later
 			}
 			impact.intact = append(impact.intact, p)
 

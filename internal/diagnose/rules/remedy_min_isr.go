@@ -51,21 +51,21 @@ func (rp *remedyPlanner) addReplicas(topic string, factor int) Plan {
 	if len(placed.LeftOut) > 0 {
 		// Some partitions can't be reassigned until something else is repaired, so the step is
 		// manual and has no changes to simulate.
-		return planOf(action{kind: AddReplicas, verb: finding.ActionOther, words: description, command: cmd})
+		return planOf(action{kind: AddReplicas, verb: finding.ActionOther, description: description, command: cmd})
 	}
 
 	var request finding.Change
 	if rp.mayPredate24() {
 		// Before Kafka 2.4, a reassignment can be requested only through a znode.
-		request = writeChange(znodeCreated, znode.ReassignPartitionsPath, znode.EncodeReassignPartitions(placed.Moves))
+		request = znodeWriteChange(znodeCreated, znode.ReassignPartitionsPath, znode.EncodeReassignPartitions(placed.Moves))
 	} else {
 		request = reassignRequests(targetsByPartitionName(placed.Moves))
-		cmd = rp.viaBrokers(cmd)
+		cmd = rp.asAdminRequest(cmd)
 	}
 	return planOf(action{
 		kind:              AddReplicas,
 		verb:              finding.ActionRun,
-		words:             description,
+		description:       description,
 		command:           cmd,
 		dashboardCommands: dashboardReassignments(placed.Moves),
 		changes:           []finding.Change{request},
@@ -84,7 +84,7 @@ func targetsByPartitionName(reassignments []znode.PartitionReassignment) map[str
 // dashboardReassignments returns the dashboard commands that start the given reassignments. It
 // returns nil if there are more than a few, because the dashboard asks for confirmation of each one.
 func dashboardReassignments(reassignments []znode.PartitionReassignment) (commands []command.Command) {
-	if len(reassignments) > FewLines {
+	if len(reassignments) > ShortListLen {
 		return nil
 	}
 	for _, r := range reassignments {

@@ -15,10 +15,10 @@ import (
 // impossible or wouldn't help. The findings are all of one kind.
 func moveControllerElsewhere(rp *remedyPlanner, findings []*finding.Finding) []Proposal {
 	hasController := rp.controllerStatus().ID >= 0
-	if !hasController || !rp.hasSuccessor() {
+	if !hasController || !rp.newControllerCanStart() {
 		return nil
 	}
-	if rp.controllerTrouble() == ControllerNotAnswering {
+	if rp.controllerProblem() == ControllerNotAnswering {
 		return nil // the controller keeps changing anyway
 	}
 	if rp.controllerMoveWontHelp(findings) {
@@ -33,7 +33,7 @@ func moveControllerElsewhere(rp *remedyPlanner, findings []*finding.Finding) []P
 	for _, f := range findings {
 		switch {
 		case f.Is(StaleDeleteMarker):
-			plan = plan.withCaveat(rp.logsMayRemain(f.Topic))
+			plan = plan.withCaveat(rp.remainingLogsWarning(f.Topic))
 		case f.Is(OfflinePartition) && plan.caveats == nil: // any earlier caveat takes precedence
 			plan = plan.withCaveat(rp.failedDirCaveat(rp.view.Partition(partitionOf(f))))
 		}
@@ -41,14 +41,14 @@ func moveControllerElsewhere(rp *remedyPlanner, findings []*finding.Finding) []P
 	return []Proposal{{Plan: plan}}
 }
 
-// hasSuccessor reports whether another controller could start, meaning that no znode blocks its startup.
-func (rp *remedyPlanner) hasSuccessor() bool { return len(rp.facts.StartupBlockers) == 0 }
+// newControllerCanStart reports whether another controller could start, meaning that no znode blocks its startup.
+func (rp *remedyPlanner) newControllerCanStart() bool { return len(rp.facts.StartupBlockers) == 0 }
 
 // controllerMoveWontHelp reports whether a new controller would do no good for the given findings.
 // Simulating the move wouldn't reveal this.
 func (rp *remedyPlanner) controllerMoveWontHelp(findings []*finding.Finding) bool {
 	// Before Kafka 2.4, a new controller resumes a reassignment to a broker that is down.
-	if findings[0].Is(ReassignmentTargetMissing) && rp.predates24() {
+	if findings[0].Is(ReassignmentTargetMissing) && rp.predatesKafka24() {
 		return true
 	}
 
@@ -56,7 +56,7 @@ func (rp *remedyPlanner) controllerMoveWontHelp(findings []*finding.Finding) boo
 	// flapping, and pointless while an election is running.
 	if findings[0].Is(LeaderNotPreferred) {
 		election := state.TaskID{Kind: state.HandleElection}
-		if rp.anyFlapping() || rp.statusOf(election) == state.InProgress {
+		if rp.anyFlapping() || rp.taskStatus(election) == state.InProgress {
 			return true
 		}
 	}
@@ -72,15 +72,15 @@ func (rp *remedyPlanner) aclMayBlockElection(f *finding.Finding) bool {
 		return false
 	}
 	tp := partitionOf(f)
-	return rp.doubtfulWriters(tp) != nil && rp.inSyncIsUp(tp)
+	return rp.unverifiedStateWriters(tp) != nil && rp.hasOnlineCleanCandidate(tp)
 }
 
 // controllerMoveIfNeeded returns the plan for the move, with the condition or caveat that the status
 // of the controller's pending work calls for. It returns false if the controller is working on the findings.
 func (rp *remedyPlanner) controllerMoveIfNeeded(findings []*finding.Finding) (plan Plan, needed bool) {
-	hasStoppedWorking := len(rp.tasks(state.Stuck, state.Neglected)) > 0
+	hasStoppedWorking := len(rp.tasksWithStatus(state.Stuck, state.Neglected)) > 0
 	allHaveStatus := func(status state.TaskStatus) bool {
-		return !slices.ContainsFunc(findings, func(f *finding.Finding) bool { return rp.workStatus(f) != status })
+		return !slices.ContainsFunc(findings, func(f *finding.Finding) bool { return rp.pendingTaskStatus(f) != status })
 	}
 
 	switch {
@@ -88,10 +88,10 @@ func (rp *remedyPlanner) controllerMoveIfNeeded(findings []*finding.Finding) (pl
 		return rp.withCaveatIfOwnController(moveController()), true
 	case findings[0].Is(ControllerNotDraining):
 		// The backlog is large, but no task in it is known to be stuck.
-		return ifItLasts(moveController()), true
+		return ifLastedTwoMinutes(moveController()), true
 	case allHaveStatus(state.AgeUnknown) && !findings[0].Is(OfflinePartition):
 		// Without timestamps, only the operator can tell how long the work has been waiting.
-		return ifItLasts(moveController()), true
+		return ifLastedTwoMinutes(moveController()), true
 	case allHaveStatus(state.InProgress):
 		return Plan{}, false
 	default:
@@ -99,10 +99,10 @@ func (rp *remedyPlanner) controllerMoveIfNeeded(findings []*finding.Finding) (pl
 	}
 }
 
-// workStatus returns the status of the controller task that f is waiting for.
-func (rp *remedyPlanner) workStatus(f *finding.Finding) state.TaskStatus {
+// pendingTaskStatus returns the status of the controller task that f is waiting for.
+func (rp *remedyPlanner) pendingTaskStatus(f *finding.Finding) state.TaskStatus {
 	taskID, _ := rp.taskOf(f)
-	return rp.statusOf(taskID)
+	return rp.taskStatus(taskID)
 }
 
 // withCaveatIfOwnController adds a caveat to move if kstate itself is the controller, because the
@@ -114,9 +114,9 @@ func (rp *remedyPlanner) withCaveatIfOwnController(move Plan) Plan {
 	return move.withCaveat("the controller is kstate", "if it is only paused, let it continue instead")
 }
 
-// ifItLasts makes p apply only if the problem has lasted two minutes. Unlike Plan.withCondition, it
+// ifLastedTwoMinutes makes p apply only if the problem has lasted two minutes. Unlike Plan.withCondition, it
 // sets only the condition's text, so programs see p as unconditional. p is harmless even if the problem is recent.
-func ifItLasts(p Plan) Plan {
+func ifLastedTwoMinutes(p Plan) Plan {
 	return sequence(Plan{condition: "if this has lasted for two minutes"}, p)
 }
 

@@ -16,9 +16,9 @@ import (
 // a reassignment ends once its replicas have caught up.
 const maxMoveSimulationCost = 500
 
-// finishMoves proposes the plans of finishMove for running reassignments. If there are too many to
+// proposeFinishingMoves proposes the plans of finishMove for running reassignments. If there are too many to
 // simulate, it skips the simulation for those that are making progress.
-func finishMoves(rp *remedyPlanner, findings []*finding.Finding) []Proposal {
+func proposeFinishingMoves(rp *remedyPlanner, findings []*finding.Finding) []Proposal {
 	proposals := perPartition((*remedyPlanner).finishMove)(rp, findings)
 	if rp.moveSimulationCost() <= maxMoveSimulationCost {
 		return proposals
@@ -36,7 +36,7 @@ func finishMoves(rp *remedyPlanner, findings []*finding.Finding) []Proposal {
 	for _, f := range findings {
 		if f.InProgress && !hasProposal[f] {
 			tp := partitionOf(f)
-			lagging := rp.moveOf(tp, rp.view.Partition(tp)).lagging
+			lagging := rp.reassignmentStatusOf(tp, rp.view.Partition(tp)).lagging
 			proposals = append(proposals, Proposal{For: f, Plan: awaitLaggingTargets(lagging).withoutSimulation()})
 		}
 	}
@@ -57,7 +57,7 @@ func (rp *remedyPlanner) moveSimulationCost() int {
 // finishMove returns plans that let tp's reassignment complete, usually followed by one that
 // cancels it. Plans that start brokers are proposed separately.
 func (rp *remedyPlanner) finishMove(tp model.TopicPartition, p *model.Partition) (plans []Plan) {
-	reassignment := rp.moveOf(tp, p)
+	reassignment := rp.reassignmentStatusOf(tp, p)
 	switch reassignment.stage {
 	case emptyTarget: // it can't complete, so remove it from the topic's znode
 		return []Plan{rp.eraseMove(tp)}
@@ -74,7 +74,7 @@ func (rp *remedyPlanner) finishMove(tp model.TopicPartition, p *model.Partition)
 	if rp.view.IsQueued(tp.Topic) { // the topic is being deleted
 		return plans
 	}
-	if rp.predates24() { // Kafka can't cancel a single reassignment
+	if rp.predatesKafka24() { // Kafka can't cancel a single reassignment
 		return append(plans, rp.abandonMoves())
 	}
 	return append(plans, rp.cancelReassignment(tp))
@@ -92,9 +92,9 @@ func (rp *remedyPlanner) letTargetsCatchUp(tp model.TopicPartition, p *model.Par
 	if throttles := rp.rateLimits(tp, p.Leader(), lagging...); len(throttles) > 0 {
 		unthrottle := rp.relieveThrottle(tp, throttles, lagging...)
 		switch {
-		case rp.throttledTooHard(tp, p, lagging...): // waiting would take hours or days
+		case rp.isThrottleTooLow(tp, p, lagging...): // waiting would take hours or days
 			return []Plan{unthrottle, await}
-		case rp.mayEndThrottled(tp, lagging): // it is likely to finish despite the throttle
+		case rp.mayFinishDespiteThrottle(tp, lagging): // it is likely to finish despite the throttle
 			return []Plan{await, unthrottle}
 		default:
 			return []Plan{unthrottle, await.withoutSimulation()}
@@ -106,7 +106,7 @@ func (rp *remedyPlanner) letTargetsCatchUp(tp model.TopicPartition, p *model.Par
 	}
 
 	// Simulated followers catch up even if the log sizes don't show the real ones doing so.
-	logSizesKnown := rp.Progress(tp, lagging) != nil
+	logSizesKnown := rp.ReplicationProgress(tp, lagging) != nil
 	if logSizesKnown && !rp.isCatchingUp(tp, lagging...) {
 		return []Plan{await.withoutSimulation()}
 	}

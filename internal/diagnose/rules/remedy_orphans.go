@@ -23,7 +23,7 @@ func (rp *remedyPlanner) settleOrphan(f *finding.Finding) []Plan {
 		return []Plan{rp.addOrphansBack(tp)}
 	}
 
-	deleteZnode := rp.remove(f.Path)
+	deleteZnode := rp.deleteZnodes(f.Path)
 	if rp.allOrphanHostsListedLogs(tp) {
 		return []Plan{deleteZnode}
 	}
@@ -86,7 +86,7 @@ func (rp *remedyPlanner) addOrphansBack(orphan model.TopicPartition) Plan {
 	if len(rp.orphanReplicas(orphan)) == 0 {
 		// The replicas are unknown, so the write has no data and the operator has to supply it.
 		description := fmt.Sprintf("add %s back to %s", orphan, path)
-		return rp.thenMoveController(rp.write(description, path, nil))
+		return rp.thenMoveController(rp.writeZnode(description, path, nil))
 	}
 
 	var restored []model.TopicPartition
@@ -104,7 +104,7 @@ func (rp *remedyPlanner) addOrphansBack(orphan model.TopicPartition) Plan {
 
 	description := fmt.Sprintf("add %s back to %s", NamePartitions(restored), path)
 	leaveUnchanged := func(int32, *model.ReplicaAssignment) {} // applied to the partitions already in the znode
-	edit := rp.rewrite(description, topic, leaveUnchanged, added...)
+	edit := rp.rewriteAssignment(description, topic, leaveUnchanged, added...)
 	return rp.thenMoveController(edit).
 		withoutSimulation().
 		withCaveat("this lists the replicas in the ISR and those known to have a log. " +

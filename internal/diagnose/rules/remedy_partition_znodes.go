@@ -13,16 +13,16 @@ import (
 // This file has the remedies for a partition whose problem lies in its znodes: the assignment is
 // empty, or the state is missing, unreadable or from a later controller epoch.
 
-// repairState returns the plans that repair tp's znodes, or nil if they are intact.
-func (rp *remedyPlanner) repairState(tp model.TopicPartition, p *model.Partition) []Plan {
+// repairPartitionZnodes returns the plans that repair tp's znodes, or nil if they are intact.
+func (rp *remedyPlanner) repairPartitionZnodes(tp model.TopicPartition, p *model.Partition) []Plan {
 	switch {
 	case len(p.Assignment.Replicas) == 0:
 		return []Plan{rp.assignReplicas(tp)}
 	case p.Unreadable != "":
-		return []Plan{rp.writeStateBack(tp), rp.thenMoveController(rp.removeState(tp))}
+		return []Plan{rp.rewriteStateZnodes(tp), rp.thenMoveController(rp.removeState(tp))}
 	case rp.hasLogsWithoutState(tp):
-		return rp.repairLeftover(tp)
-	case rp.fromLaterEpoch(p):
+		return rp.statelessPartitionRemedies(tp)
+	case rp.hasStateFromLaterEpoch(p):
 		return []Plan{rp.raiseEpoch()}
 	}
 	return nil
@@ -30,7 +30,7 @@ func (rp *remedyPlanner) repairState(tp model.TopicPartition, p *model.Partition
 
 // hasLogsWithoutState reports whether brokers seem to have logs for tp although it has no usable state znode.
 func (rp *remedyPlanner) hasLogsWithoutState(tp model.TopicPartition) bool {
-	return rp.leftover(tp) != state.NoLeftover
+	return rp.leftoverData(tp) != state.NoLeftover
 }
 
 // assignReplicas returns a plan for a partition whose assignment is empty. Its write has no data,
@@ -38,28 +38,28 @@ func (rp *remedyPlanner) hasLogsWithoutState(tp model.TopicPartition) bool {
 func (rp *remedyPlanner) assignReplicas(tp model.TopicPartition) Plan {
 	path := znode.TopicPath(tp.Topic)
 	description := fmt.Sprintf("write replicas for partition %d to %s", tp.Partition, path)
-	return rp.thenMoveController(rp.write(description, path, nil))
+	return rp.thenMoveController(rp.writeZnode(description, path, nil))
 }
 
 // removeState returns a plan that deletes tp's state znode. The next controller will treat the
 // partition as new and elect its first live replica, which may lose records.
 func (rp *remedyPlanner) removeState(tp model.TopicPartition) Plan {
 	warning := fmt.Sprintf("the first live replica will then lead %s, and any records it is missing will be lost", tp)
-	return rp.remove(znode.TopicPartitionStatePath(tp)).withRecordLossIn([]model.TopicPartition{tp}, warning)
+	return rp.deleteZnodes(znode.TopicPartitionStatePath(tp)).withRecordLossIn([]model.TopicPartition{tp}, warning)
 }
 
 // createState returns the plan for a partition that has a live replica but has never had a leader.
 // The plan moves the controller, because a new controller will retry the initialization.
 func (rp *remedyPlanner) createState(tp model.TopicPartition, _ *model.Partition) []Plan {
-	if rp.hasLogsWithoutState(tp) || !rp.inSyncIsUp(tp) {
+	if rp.hasLogsWithoutState(tp) || !rp.hasOnlineCleanCandidate(tp) {
 		return nil
 	}
 	plan := moveController()
 
 	// Without timestamps, the partition may have been added to its topic only a moment ago.
 	creation := state.TaskID{Kind: state.CreateTopic, Topic: tp.Topic}
-	if rp.statusOf(creation) == state.AgeUnknown && rp.znodes.IsAdded(tp) {
-		plan = ifItLasts(plan)
+	if rp.taskStatus(creation) == state.AgeUnknown && rp.znodes.IsAdded(tp) {
+		plan = ifLastedTwoMinutes(plan)
 	}
 
 	// An old partition whose znodes were removed can look like a new one.
@@ -70,9 +70,9 @@ func (rp *remedyPlanner) createState(tp model.TopicPartition, _ *model.Partition
 	return []Plan{plan}
 }
 
-// raiseToHighestEpoch proposes the plan of raiseEpoch, whatever the findings. The plan is safe by
+// proposeRaisingEpoch proposes the plan of raiseEpoch, whatever the findings. The plan is safe by
 // construction, so it is offered even if no simulation confirms that it helps.
-func raiseToHighestEpoch(rp *remedyPlanner, _ []*finding.Finding) []Proposal {
+func proposeRaisingEpoch(rp *remedyPlanner, _ []*finding.Finding) []Proposal {
 	return []Proposal{{Plan: rp.raiseEpoch(), Proven: true}}
 }
 
@@ -80,7 +80,7 @@ func raiseToHighestEpoch(rp *remedyPlanner, _ []*finding.Finding) []Proposal {
 // remember a higher epoch than any znode shows, because an election needn't write a state znode.
 // No cluster has this many such elections in a row.
 //
-// The margin must stay below electionsSinceBackup, because rolledForward takes a jump of that size
+// The margin must stay below electionsSinceBackup, because partitionsRolledForward takes a jump of that size
 // for the repair of a ZooKeeper rollback.
 const controllerEpochMargin = electionsSinceBackup / 2
 
@@ -88,13 +88,13 @@ const controllerEpochMargin = electionsSinceBackup / 2
 // partition states written in a later epoch. A broker ignores any controller whose epoch is below
 // the highest it has seen. Kafka: ReplicaManager.becomeLeaderOrFollower.
 func (rp *remedyPlanner) raiseEpoch() Plan {
-	highest := max(HighestEpoch(rp.view), rp.view.Epoch, 0)
+	highest := max(HighestStateEpoch(rp.view), rp.view.Epoch, 0)
 	margin := min(controllerEpochMargin, (math.MaxInt32-highest)/2) // leave room for later elections
 	epoch := highest + margin
 
 	const path = znode.ControllerEpochPath
 	description := fmt.Sprintf("write %d (safely above any epoch the brokers remember) to %s", epoch, path)
-	return rp.thenMoveController(rp.write(description, path, znode.EncodeControllerEpoch(epoch)))
+	return rp.thenMoveController(rp.writeZnode(description, path, znode.EncodeControllerEpoch(epoch)))
 }
 
 // thenMoveController returns edit followed by a move of the controller, if there is a controller.

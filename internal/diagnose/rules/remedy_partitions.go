@@ -13,29 +13,29 @@ import (
 //
 //   - An in-sync replica is up, so the controller only has to elect it (promptCleanElection).
 //   - None of the replicas is in the ISR, so the operator has to rewrite the ISR (forceElection).
-//   - Only out-of-sync replicas are up, so it takes an unclean election (electUncleanly).
+//   - Only out-of-sync replicas are up, so it takes an unclean election (proposeUncleanElections).
 //
 // The last two may lose records.
 
 // forceElection returns last-resort plans for electing a leader of tp, other than an unclean election.
 func (rp *remedyPlanner) forceElection(tp model.TopicPartition, p *model.Partition) []Plan {
-	// A partition without a state znode needs repairLeftover or createState instead.
+	// A partition without a state znode needs statelessPartitionRemedies or createState instead.
 	if rp.hasLogsWithoutState(tp) || rp.znodes.IsAdded(tp) {
 		return nil
 	}
-	if rp.inSyncIsUp(tp) {
+	if rp.hasOnlineCleanCandidate(tp) {
 		return rp.promptCleanElection(tp)
 	}
 
 	// With none of its replicas in the ISR, starting a broker can't lead to a clean election either.
-	noReplicaInISR := p.Leadership != nil && len(rp.cleanCandidates(p)) == 0
+	noReplicaInISR := p.Leadership != nil && len(rp.cleanElectionCandidates(p)) == 0
 	if !noReplicaInISR || len(p.Assignment.Replicas) <= 1 {
 		return nil
 	}
 
 	// The write has no data, because the operator has to choose the replica.
 	path := znode.TopicPartitionStatePath(tp)
-	setISR := rp.write("make the replica with the most records the only ISR member in "+path, path, nil)
+	setISR := rp.writeZnode("make the replica with the most records the only ISR member in "+path, path, nil)
 	warning := fmt.Sprintf("any records in %s that the chosen replica is missing will be lost", tp)
 	return []Plan{sequence(setISR, moveController()).withRecordLossIn([]model.TopicPartition{tp}, warning)}
 }
@@ -44,14 +44,14 @@ func (rp *remedyPlanner) forceElection(tp model.TopicPartition, p *model.Partiti
 // live in-sync replica.
 func (rp *remedyPlanner) promptCleanElection(tp model.TopicPartition) []Plan {
 	statePath := znode.TopicPartitionStatePath(tp)
-	aclMayBlockController := rp.znodes.Writers(statePath) != nil || rp.doubtfulWriters(tp) != nil
+	aclMayBlockController := rp.znodes.Writers(statePath) != nil || rp.unverifiedStateWriters(tp) != nil
 	if aclMayBlockController {
 		return []Plan{sequence(rp.openToBrokers(statePath), moveController())}
 	}
 
 	// One topic's invalid config can make the controller's elections fail for other topics too.
 	if misconfigured, configErr := rp.electionFailure(); configErr != nil {
-		fixConfig := sequence(rp.correctInvalidSettings(misconfigured.Topic), moveController())
+		fixConfig := sequence(rp.repairUnparsableConfigs(misconfigured.Topic), moveController())
 		if rp.mayPredate24() { // an unclean election can't be requested
 			return []Plan{fixConfig}
 		}
@@ -59,15 +59,15 @@ func (rp *remedyPlanner) promptCleanElection(tp model.TopicPartition) []Plan {
 		return []Plan{rp.requestUnclean([]model.TopicPartition{tp}, partitionOptions(tp)), fixConfig}
 	}
 
-	return rp.restartAny("so that the controller elects leaders")
+	return rp.restartAnyBroker("so that the controller elects leaders")
 }
 
-// restartAny returns a plan that restarts the first live broker other than the controller. Use it
+// restartAnyBroker returns a plan that restarts the first live broker other than the controller. Use it
 // when restarting any broker will do. The purpose is a clause that ends the step's description. It
 // returns nil if there is no such broker, or if the controller wouldn't react to the restart.
-func (rp *remedyPlanner) restartAny(purpose string) []Plan {
+func (rp *remedyPlanner) restartAnyBroker(purpose string) []Plan {
 	controllerIsPaused := rp.facts.Hold.Paused // possible only if kstate is the controller
-	if controllerIsPaused || !rp.noticesRestarts() {
+	if controllerIsPaused || !rp.controllerNoticesRestarts() {
 		return nil
 	}
 	for _, id := range rp.view.Live() {
@@ -78,14 +78,16 @@ func (rp *remedyPlanner) restartAny(purpose string) []Plan {
 	return nil
 }
 
-// noticesRestarts reports whether the controller can detect broker restarts. It reads all broker
+// controllerNoticesRestarts reports whether the controller can detect broker restarts. It reads all broker
 // registrations together, so a single unparsable one makes it miss every change.
 // Kafka: KafkaController.processBrokerChange.
-func (rp *remedyPlanner) noticesRestarts() bool { return len(rp.unparsable(znode.BrokerKind)) == 0 }
+func (rp *remedyPlanner) controllerNoticesRestarts() bool {
+	return len(rp.unparsableZnodesOf(znode.BrokerKind)) == 0
+}
 
-// electUncleanly proposes unclean elections for those of the findings' partitions that need one.
+// proposeUncleanElections proposes unclean elections for those of the findings' partitions that need one.
 // If there are many, it proposes a single plan for all of them.
-func electUncleanly(rp *remedyPlanner, findings []*finding.Finding) []Proposal {
+func proposeUncleanElections(rp *remedyPlanner, findings []*finding.Finding) []Proposal {
 	var eligible []*finding.Finding
 	var partitions []model.TopicPartition
 	for _, f := range findings {
@@ -97,24 +99,24 @@ func electUncleanly(rp *remedyPlanner, findings []*finding.Finding) []Proposal {
 
 	if len(partitions) > maxFindingsWithPlans {
 		noOthersOffline := len(partitions) == rp.view.OfflinePartitionCount
-		return []Proposal{{Plan: rp.electBest(partitions, noOthersOffline), LastResort: true}}
+		return []Proposal{{Plan: rp.electBestReplicas(partitions, noOthersOffline), LastResort: true}}
 	}
-	return perPartition((*remedyPlanner).uncleanElections)(rp, eligible)
+	return perPartition((*remedyPlanner).uncleanElectionPlans)(rp, eligible)
 }
 
 // needsUnclean reports whether tp is offline and has online replicas, none of which is in sync.
 func (rp *remedyPlanner) needsUnclean(tp model.TopicPartition) bool {
 	return rp.view.PartitionState(tp) == model.OfflinePartition &&
-		!rp.inSyncIsUp(tp) &&
+		!rp.hasOnlineCleanCandidate(tp) &&
 		len(rp.onlineReplicas(tp)) > 0
 }
 
-// uncleanElections returns the plans that make an out-of-sync replica the leader of tp, best first.
+// uncleanElectionPlans returns the plans that make an out-of-sync replica the leader of tp, best first.
 // Kafka's unclean election picks the first online replica, however short its log is. If another
 // replica is a better choice, the best plan moves it to the front before the election.
-func (rp *remedyPlanner) uncleanElections(tp model.TopicPartition, _ *model.Partition) []Plan {
+func (rp *remedyPlanner) uncleanElectionPlans(tp model.TopicPartition, _ *model.Partition) []Plan {
 	electFirst := rp.electFirstOnlineReplica(tp)
-	reorderFirst, newOrder := rp.electLongestLog(tp)
+	reorderFirst, newOrder := rp.reorderAndElect(tp)
 	if newOrder == nil { // reordering is unnecessary or impossible
 		return []Plan{electFirst}
 	}
@@ -132,7 +134,7 @@ func (rp *remedyPlanner) electFirstOnlineReplica(tp model.TopicPartition) Plan {
 	if plan.Has(ElectUnclean) {
 		plan = plan.withTextAppended(" to make broker %d the leader", leader)
 	}
-	if noRecordsAtRisk := plan.loses == nil; noRecordsAtRisk {
+	if noRecordsAtRisk := plan.mayLoseRecords == nil; noRecordsAtRisk {
 		note := fmt.Sprintf("broker %d has the only copy of %s, so electing it loses nothing", leader, tp)
 		plan = plan.withCaveat(note)
 	}

@@ -41,7 +41,7 @@ func (rp *remedyPlanner) delayOf(f *finding.Finding) delayKind {
 		switch {
 		case halfDeleted == state.Yes || startMayEraseLastCopy:
 			return delayHalfDeleted
-		case rp.inSyncWithDirFailure(tp) != nil:
+		case rp.isrMaybeOnFailedDirs(tp) != nil:
 			return delayFailedLogDir
 		case suspected:
 			return delayPossiblyHalfDeleted
@@ -85,9 +85,9 @@ func (rp *remedyPlanner) GroupForRemedies(findings []*finding.Finding) (groups [
 // mayHaveDelays reports whether the cluster shows any of the causes that delayOf looks for. It is
 // cheaper than classifying every finding.
 func (rp *remedyPlanner) mayHaveDelays() bool {
-	anyDirFailed := slices.ContainsFunc(rp.view.Live(), rp.hasUnlocatedDirFailure)
+	anyDirFailed := slices.ContainsFunc(rp.view.Live(), rp.hasUnidentifiedFailedDir)
 	anyHalfDeleted := len(rp.halfDeleted()) > 0 || len(rp.doubtfulOutages()) > 0
-	anyTaskLate := rp.tasks(state.Blocked, state.Overdue) != nil
+	anyTaskLate := rp.tasksWithStatus(state.Blocked, state.Overdue) != nil
 	return anyDirFailed || anyHalfDeleted || anyTaskLate
 }
 
@@ -104,13 +104,13 @@ func (rp *remedyPlanner) adviseOnDelay(findings []*finding.Finding) []Proposal {
 	case delayHalfDeleted:
 		return []Proposal{{Plan: rp.cancelHalfDeletions(), Proven: true}}
 	case delayPossiblyHalfDeleted:
-		return rp.lookForLogs(findings)
+		return rp.proposeCheckingLogs(findings)
 	case delayFailedLogDir:
 		return perFinding((*remedyPlanner).repairInSyncLogDir)(rp, findings)
 	case delayBlockedByBroker:
 		return perFinding((*remedyPlanner).reachDeletingBroker)(rp, findings)
 	default: // delaySkippedWork
-		return []Proposal{{Plan: rp.moveUnlessBehind(), Proven: true}}
+		return []Proposal{{Plan: rp.moveControllerUnlessBehind(), Proven: true}}
 	}
 }
 
@@ -132,7 +132,7 @@ func (rp *remedyPlanner) diagnoseOverdueDeletion() []Plan {
 // repairInSyncLogDir returns the plan for an offline partition whose in-sync replica may be on a failed
 // log directory.
 func (rp *remedyPlanner) repairInSyncLogDir(f *finding.Finding) []Plan {
-	broker := rp.inSyncWithDirFailure(partitionOf(f))[0]
+	broker := rp.isrMaybeOnFailedDirs(partitionOf(f))[0]
 	return []Plan{rp.repairLogDir(broker)}
 }
 
@@ -154,10 +154,10 @@ func (rp *remedyPlanner) reachDeletingBroker(f *finding.Finding) []Plan {
 	return []Plan{reconnect, restart}
 }
 
-// moveUnlessBehind returns a plan that moves the controller, provided that it isn't just working through a
+// moveControllerUnlessBehind returns a plan that moves the controller, provided that it isn't just working through a
 // long event queue. The condition is only text, so programs see the plan as unconditional. That is
 // harmless, because a new controller would complete the queued work anyway.
-func (rp *remedyPlanner) moveUnlessBehind() Plan {
+func (rp *remedyPlanner) moveControllerUnlessBehind() Plan {
 	const condition = "if the controller is not just behind (its EventQueueSize metric is near 0)"
 	return sequence(Plan{condition: condition}, moveController())
 }
@@ -165,7 +165,7 @@ func (rp *remedyPlanner) moveUnlessBehind() Plan {
 // awaitController proposes waiting, for findings that the controller is about to resolve. For a topic
 // deletion in progress, it also proposes cancelling the deletion.
 func awaitController(rp *remedyPlanner, findings []*finding.Finding) []Proposal {
-	await := waitStep("wait for the controller to finish").withCaveat(rp.IfControllerFails())
+	await := waitStep("wait for the controller to finish").withCaveat(rp.ControllerLoopCaveat())
 	proposals := []Proposal{{Plan: await}}
 
 	for _, f := range findings[:min(len(findings), maxFindingsWithPlans)] {

@@ -18,8 +18,8 @@ func (rp *remedyPlanner) WithPrecautions(p Plan) Plan {
 
 	// The order matters. Each call sees the steps that the earlier ones have added, and any steps
 	// that it prepends will run before them.
-	p = rp.afterHarmlessStarts(p) // start dead brokers that can cover for those that p stops
-	p = rp.WithCostOfStops(p)     // warn of the effect on clients
+	p = rp.withDeadBrokersStartedFirst(p) // start dead brokers that can cover for those that p stops
+	p = rp.WithDowntimeWarnings(p)        // warn of the effect on clients
 	p = rp.withInternalTopicsKept(p)
 	p = rp.withUncleanElectionsPrevented(p)
 	p = rp.withFailoverLossWarning(p)
@@ -65,7 +65,7 @@ func (rp *remedyPlanner) withInternalTopicsKept(p Plan) Plan {
 	// With only pasted kafka-topics.sh output to go by, kstate can't give the command.
 	cancel := rp.cancelDeletion(beingDeleted...)
 	if rp.isPastedOutput() {
-		cancel = manualStep("%s (pass --zookeeper to see how)", cancel.Words())
+		cancel = manualStep("%s (pass --zookeeper to see how)", cancel.Sentence())
 	}
 	return sequence(cancel, p)
 }
@@ -82,7 +82,7 @@ func (rp *remedyPlanner) repairBeforeFailover(p Plan) Plan {
 	}
 
 	// A new controller could start, but it may make another problem worse.
-	switch worsened := rp.harmByController(); {
+	switch worsened := rp.worsenedByFailover(); {
 	case worsened == nil:
 		return Plan{}
 	case worsened.Is(ZooKeeperRolledBack):
@@ -100,7 +100,7 @@ func (rp *remedyPlanner) leavesStartupBlocker(p Plan) bool {
 		// Restarting a broker replaces its registration.
 		ref := znode.ParsePath(blocker.Path)
 		replacedByRestart := ref.Kind == znode.BrokerKind && slices.Contains(rp.stoppedBy(p), ref.Broker)
-		if !replacedByRestart && !p.edits(blocker.Path) {
+		if !replacedByRestart && !p.editsZnode(blocker.Path) {
 			return true
 		}
 	}
@@ -113,7 +113,7 @@ func (rp *remedyPlanner) leavesStartupBlocker(p Plan) bool {
 func (rp *remedyPlanner) withIntactDiskCondition(p Plan) Plan {
 	// A manual step (ActionOther) on a broker that is down counts as a start.
 	var mustHaveData []int32
-	for _, id := range rp.downOf(p.Brokers(finding.ActionStart, finding.ActionOther)) {
+	for _, id := range rp.downBrokersAmong(p.Brokers(finding.ActionStart, finding.ActionOther)) {
 		if !p.hasConditionOnBroker(id) && !rp.hasUnparsableRegistration(id) && rp.holdsLastCopy(id) {
 			mustHaveData = append(mustHaveData, id)
 		}
@@ -125,7 +125,7 @@ func (rp *remedyPlanner) withIntactDiskCondition(p Plan) Plan {
 	if p.Else == nil {
 		p.Else = new(rp.postponeStartIfDiskLost(mustHaveData))
 	}
-	return ifDisks(p, mustHaveData, nil /* lost */)
+	return withDiskCondition(p, mustHaveData, nil /* lost */)
 }
 
 // postponeStartIfDiskLost returns the plan for the case that one of the given brokers has lost its disk.
@@ -144,5 +144,5 @@ func (rp *remedyPlanner) postponeStartIfDiskLost(brokers []int32) Plan {
 	if len(brokers) > 1 {
 		return postpone.withCondition("if one of them has lost its disk")
 	}
-	return ifDisks(postpone, nil /* kept */, brokers)
+	return withDiskCondition(postpone, nil /* kept */, brokers)
 }

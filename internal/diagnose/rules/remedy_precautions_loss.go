@@ -17,13 +17,13 @@ import (
 // another broker then lets the controller finish the deletion. A plan that replaces the controller may
 // get an emptied replica elected.
 
-// withCostOfQueuedDeletions protects the topics whose deletion request was, or may have been, removed
+// withQueuedDeletionPrecautions protects the topics whose deletion request was, or may have been, removed
 // by hand, if p starts a broker that the deletion is waiting for. Where the evidence allows it, p first
 // cancels the deletion. Otherwise p gets a data loss warning. A simulation can't show the need for
 // either, because it lacks the controller's in-memory state.
-func (rp *remedyPlanner) withCostOfQueuedDeletions(p Plan) Plan {
+func (rp *remedyPlanner) withQueuedDeletionPrecautions(p Plan) Plan {
 	knownQueued := rp.queuedWithoutRequest()
-	topics := model.SortedUnion(knownQueued, rp.suspectedTopics())
+	topics := model.SortedUnion(knownQueued, rp.possiblyHalfDeletedTopics())
 	if len(topics) == 0 || p.Has(CancelDeletion) {
 		return p
 	}
@@ -31,7 +31,7 @@ func (rp *remedyPlanner) withCostOfQueuedDeletions(p Plan) Plan {
 	started := p.Brokers(finding.ActionStart, finding.ActionStartEmpty)
 	var toCancel, toWarnAbout []string
 	for _, topic := range topics {
-		if !overlap(started, rp.downHosts(topic)) {
+		if !overlap(started, rp.deadBrokersHosting(topic)) {
 			continue
 		}
 		if rp.needsCancelling(topic) {
@@ -62,7 +62,7 @@ func (rp *remedyPlanner) withDeletionsCancelledFirst(p Plan, topics []string) Pl
 // queuedDeletionWarning returns the warning that the controller will finish deleting topics. It is
 // conditional unless one of them is known to be in the controller's queue.
 func queuedDeletionWarning(topics, knownQueued []string) string {
-	names := text.FirstOf(topics, FewLines, ", ")
+	names := text.FirstOf(topics, ShortListLen, ", ")
 	if slices.ContainsFunc(topics, func(topic string) bool { return slices.Contains(knownQueued, topic) }) {
 		return fmt.Sprintf("the controller will still delete %s unless you cancel the deletion first", names)
 	}

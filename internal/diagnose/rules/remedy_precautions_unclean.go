@@ -43,7 +43,7 @@ func (rp *remedyPlanner) endangeredByStarts(p Plan) (endangered []model.TopicPar
 
 // startsRiskUncleanElection reports whether starting brokers in the given order could elect an
 // out-of-sync replica of an offline partition.
-func startsRiskUncleanElection(starts []action, partition leaderless) bool {
+func startsRiskUncleanElection(starts []action, partition leaderlessPartition) bool {
 	if partition.awaitsElection { // an in-sync replica is already up
 		return false
 	}
@@ -116,9 +116,9 @@ func uncleanDisabledBy(p Plan) map[string]bool {
 	return isDisabled
 }
 
-// keepUncleanOff returns a plan that disables unclean election for topic. The plan must run before
+// disableUncleanUrgently returns a plan that disables unclean election for topic. The plan must run before
 // a broker starts or stops or the controller changes, since any of these could trigger an election.
-func (rp *remedyPlanner) keepUncleanOff(topic string) Plan {
+func (rp *remedyPlanner) disableUncleanUrgently(topic string) Plan {
 	return rp.disableUnclean([]string{topic}).
 		withTextAppended(" before any other broker starts or stops, and before the controller changes")
 }

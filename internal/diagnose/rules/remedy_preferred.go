@@ -31,8 +31,8 @@ func (rp *remedyPlanner) restorePreferred(tp model.TopicPartition, _ *model.Part
 	return []Plan{rp.electPreferred(tp)}
 }
 
-// electAllPreferred proposes a cluster-wide remedy, after which the preferred replicas lead.
-func electAllPreferred(rp *remedyPlanner, findings []*finding.Finding) []Proposal {
+// proposePreferredElection proposes a cluster-wide remedy, after which the preferred replicas lead.
+func proposePreferredElection(rp *remedyPlanner, findings []*finding.Finding) []Proposal {
 	switch {
 	case rp.anyFlapping():
 		// An election might make the flapping broker or replica a leader.
@@ -86,7 +86,7 @@ func (rp *remedyPlanner) electWithoutConcentrating(findings []*finding.Finding) 
 	if othersNeedElection {
 		steps = append(steps, rp.electAllPreferred())
 	}
-	reason := "an election alone would give one broker every partition of " + text.FirstOf(topics, FewLines, ", ")
+	reason := "an election alone would give one broker every partition of " + text.FirstOf(topics, ShortListLen, ", ")
 	return sequence(steps...).withCaveat(reason).withoutSimulation()
 }
 
@@ -105,7 +105,7 @@ func (rp *remedyPlanner) finishDrain() Plan {
 
 	return planOf(action{
 		verb:              finding.ActionOther,
-		words:             fmt.Sprintf("drain %s again to finish the drain", model.NameBrokers(toDrainAgain)),
+		description:       fmt.Sprintf("drain %s again to finish the drain", model.NameBrokers(toDrainAgain)),
 		dashboardCommands: []command.Command{command.MoveLeaders{Goal: command.DrainLeaders, Brokers: toDrainAgain}},
 	}).withoutSimulation()
 }

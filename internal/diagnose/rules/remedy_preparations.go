@@ -32,7 +32,7 @@ func (rp *remedyPlanner) WithPrerequisites(p Plan) Plan {
 func (rp *remedyPlanner) examineCrashLoops(p Plan) Plan {
 	var steps []Plan
 	started := p.Brokers(finding.ActionStart, finding.ActionStartEmpty)
-	for _, id := range rp.downOf(started) {
+	for _, id := range rp.downBrokersAmong(started) {
 		if rp.isInCrashLoop(id) {
 			description := fmt.Sprintf(
 				"find out from broker %d's %s why it keeps stopping, and fix that", id, serverLog)
@@ -47,9 +47,9 @@ func (rp *remedyPlanner) examineCrashLoops(p Plan) Plan {
 func (rp *remedyPlanner) fixFatalTopicConfigs() Plan {
 	var steps []Plan
 	for _, f := range rp.fatalSettingFindings() {
-		steps = append(steps, rp.removeFatalSettings(&f))
+		steps = append(steps, rp.repairFatalConfigs(&f))
 	}
-	if len(steps) <= FewLines {
+	if len(steps) <= ShortListLen {
 		return sequence(steps...)
 	}
 	summary := fmt.Sprintf("fix the configuration of %d topics, which prevents brokers from starting", len(steps))
@@ -70,17 +70,17 @@ func (rp *remedyPlanner) PrerequisiteTopics() (topics []string) {
 func (rp *remedyPlanner) WithFirstAid(p Plan) Plan {
 	// A broker that starts would let the controller finish a deletion that it still has queued. So
 	// cancel that deletion first, or warn of it.
-	deletionAware := rp.withCostOfQueuedDeletions(p)
+	deletionAware := rp.withQueuedDeletionPrecautions(p)
 
 	// If the plan begins by reading log files, that stays first: it changes nothing and identifies the cause.
-	logReading, rest := deletionAware.splitAfterLogs()
+	logReading, rest := deletionAware.splitAfterLogReading()
 	return sequence(
 		logReading,
 		rp.checkNoneIsRunning(p),         // check that the brokers to start haven't merely lost ZooKeeper
 		rp.abandonPendingRequestFirst(p), // if kstate's own controller is paused
-		rp.saveLastCopies(p),             // back up the logs that p may cause to be truncated
-		rp.endProcesses(p),               // end old processes, such as hung ones, of the brokers to start
+		rp.saveLogsBefore(p),             // back up the logs that p may cause to be truncated
+		rp.endOldProcesses(p),            // end old processes, such as hung ones, of the brokers to start
 		rp.reclaimForeignBrokers(p),      // stop and reconfigure brokers that have joined another cluster
-		rp.reconnectingZombies(rest),     // the plan itself, but running brokers are reconnected instead of started
+		rp.withZombiesReconnected(rest),  // the plan itself, but running brokers are reconnected instead of started
 	)
 }

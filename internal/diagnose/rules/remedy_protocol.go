@@ -12,8 +12,8 @@ import (
 // matchProtocols returns two plans for a broker whose Kafka release is too old for the inter-broker
 // protocol that other brokers use: upgrade it, or lower their protocol.
 func (rp *remedyPlanner) matchProtocols(oldBroker int32) []Plan {
-	newBrokers := rp.tooNewFor(oldBroker)  // their protocol is too new for oldBroker
-	oldBrokers := rp.tooOldFor(newBrokers) // oldBroker, and any others with the same problem
+	newBrokers := rp.brokersTooNewFor(oldBroker)  // their protocol is too new for oldBroker
+	oldBrokers := rp.brokersTooOldFor(newBrokers) // oldBroker, and any others with the same problem
 	return []Plan{
 		upgradeOldBroker(oldBroker, oldBrokers, newBrokers),
 		rp.downgradeProtocol(oldBrokers, newBrokers),
@@ -46,7 +46,7 @@ func (rp *remedyPlanner) downgradeProtocol(oldBrokers, newBrokers []int32) Plan 
 	}
 
 	// The restarts repair the old brokers' faults, so those faults don't count against the restarts.
-	restart.cures = oldBrokers
+	restart.repairedBrokers = oldBrokers
 
 	return restart.
 		withLowerRank().

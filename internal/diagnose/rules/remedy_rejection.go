@@ -14,12 +14,12 @@ import (
 // plans that could pass that test and still go wrong on the real cluster. It also supplies the
 // substitute for a conditional plan that fails the test.
 
-// HarmByNextController lists the kinds of findings that a controller failover makes worse.
-// remedyPlanner.harmByController returns the first such finding.
-var HarmByNextController = []Kind{ZooKeeperRolledBack, TopicIDMissing, TopicZnodeWillBeOverwritten}
+// KindsWorsenedByFailover lists the kinds of findings that a controller failover makes worse.
+// remedyPlanner.worsenedByFailover returns the first such finding.
+var KindsWorsenedByFailover = []Kind{ZooKeeperRolledBack, TopicIDMissing, TopicZnodeWillBeOverwritten}
 
-// Forbids returns an error that says why p must not be recommended for this cluster, or nil if it may be.
-func (rp *remedyPlanner) Forbids(p Plan) error {
+// CheckPlan returns an error that says why p must not be recommended for this cluster, or nil if it may be.
+func (rp *remedyPlanner) CheckPlan(p Plan) error {
 	controller := rp.controllerStatus()
 	endsController := rp.EndsController(p)
 
@@ -31,7 +31,7 @@ func (rp *remedyPlanner) Forbids(p Plan) error {
 	}
 
 	if endsController {
-		if worsened := rp.harmByController(); worsened != nil {
+		if worsened := rp.worsenedByFailover(); worsened != nil {
 			return fmt.Errorf("another controller would do harm: %s", worsened.Text)
 		}
 	}
@@ -64,5 +64,5 @@ func Postponed(branch Plan) Plan {
 		substitute = inspectionStep("fix the other findings first, then run kstate audit again")
 	}
 	substitute.Else = branch.Else
-	return substitute.withCondition(branch.condition, branch.facts...)
+	return substitute.withCondition(branch.condition, branch.conditionFacts...)
 }

@@ -9,13 +9,13 @@ import (
 	"kstate/model/finding"
 )
 
-// evenReplicaCounts returns the plans for a topic whose partitions have different numbers of
+// equalizeReplicaCounts returns the plans for a topic whose partitions have different numbers of
 // replicas. The intended number is unknown, so one plan adds replicas and another drops them. The
 // first plan is the one that favours the most common number.
 //
 // It returns no plans if a partition that would lose replicas is offline, because any of them may be
 // the last one that has the records.
-func (rp *remedyPlanner) evenReplicaCounts(f *finding.Finding) []Plan {
+func (rp *remedyPlanner) equalizeReplicaCounts(f *finding.Finding) []Plan {
 	partitionsByCount := replicaCountsOf(rp.view.Topic(f.Topic))
 	counts := sortedKeys(partitionsByCount) // at least two, in ascending order
 	highest := counts[len(counts)-1]
@@ -51,9 +51,9 @@ func (rp *remedyPlanner) evenReplicaCounts(f *finding.Finding) []Plan {
 func addMissingReplicas(topic string, count int) Plan {
 	condition := fmt.Sprintf("if %s is meant to have %d replicas", topic, count)
 	return planOf(action{
-		verb:    finding.ActionOther,
-		words:   "add the missing replicas, which copies their data",
-		command: kstate("reassign", option("--topic", topic), option("--replication-factor", text.Itoa(count))),
+		verb:        finding.ActionOther,
+		description: "add the missing replicas, which copies their data",
+		command:     kstate("reassign", option("--topic", topic), option("--replication-factor", text.Itoa(count))),
 	}).withCondition(condition)
 }
 

@@ -12,17 +12,17 @@ import (
 // This file has the remedies for requests that linger below /admin: ineffective entries in
 // reassign_partitions, and a pending preferred_replica_election.
 
-// dropStaleEntries proposes a remedy for ineffective entries in /admin/reassign_partitions. Moving
+// dropStaleReassignmentEntries proposes a remedy for ineffective entries in /admin/reassign_partitions. Moving
 // the controller is normally enough, because a new one rereads the request and removes the entries
 // that it rejects.
-func dropStaleEntries(rp *remedyPlanner, findings []*finding.Finding) []Proposal {
+func dropStaleReassignmentEntries(rp *remedyPlanner, findings []*finding.Finding) []Proposal {
 	if !rp.reassignsRecreatedTopic() {
 		return moveControllerElsewhere(rp, findings)
 	}
 
 	// A new controller would apply the entry to the new topic, so the request must be deleted first.
 	// Before Kafka 2.4, that abandons any running reassignments.
-	if rp.predates24() && rp.view.ReassigningCount() > 0 {
+	if rp.predatesKafka24() && rp.view.ReassigningCount() > 0 {
 		return []Proposal{{Plan: rp.abandonMoves()}}
 	}
 	request := &finding.Finding{Path: znode.ReassignPartitionsPath} // withdrawRequest reads only the path
@@ -33,7 +33,7 @@ func dropStaleEntries(rp *remedyPlanner, findings []*finding.Finding) []Proposal
 // reassignsRecreatedTopic reports whether an entry in /admin/reassign_partitions was meant for a topic
 // that has since been replaced by a new one with the same name.
 func (rp *remedyPlanner) reassignsRecreatedTopic() bool {
-	entries, _, _ := rp.requestedMoves() // only the entries matter here
+	entries, _, _ := rp.readReassignmentRequest() // only the entries matter here
 	return slices.ContainsFunc(entries, func(e znode.PartitionReassignment) bool {
 		return rp.znodes.OutlivedByMoveRequest(e.TopicPartition)
 	})
@@ -52,7 +52,7 @@ func (rp *remedyPlanner) endElection(f *finding.Finding) []Plan {
 // leader, and reports whether there is one. Such a partition makes the election fail and prevents a
 // new controller from starting.
 func (rp *remedyPlanner) neverLedInElection() (model.TopicPartition, bool) {
-	requested, _, _ := rp.requestedElection()
+	requested, _, _ := rp.readElectionRequest()
 	for _, tp := range requested {
 		p := rp.view.Partition(tp)
 		if p == nil || p.Assignment == nil || len(p.Assignment.Replicas) == 0 {

@@ -22,8 +22,8 @@ import (
 //  3. Cancel the deletion.
 //  4. Start the brokers again.
 
-// awaitedLogs describes the logs that may survive on holders. See state.Cluster.AwaitedHolders.
-type awaitedLogs struct {
+// survivingLogs describes the logs that may survive on holders. See state.Cluster.AwaitedHolders.
+type survivingLogs struct {
 	partitions []model.TopicPartition
 	holders    []int32 // sorted; nil if there is nothing to rescue
 	toStart    []int32 // the holders, and the topics' brokers that are already down
@@ -72,11 +72,11 @@ func (c *Checker) Rescue(topics []string) (remedy finding.Remedy, needed bool) {
 	if logs.holders == nil {
 		return finding.Remedy{}, false
 	}
-	return c.guarded(c.rescue(logs)), true
+	return c.toHint(c.rescue(logs)), true
 }
 
 // rescue returns the plan with the four steps that the top of this file lists.
-func (rp *remedyPlanner) rescue(logs awaitedLogs) Plan {
+func (rp *remedyPlanner) rescue(logs survivingLogs) Plan {
 	awaitUnregistered := waitStep(text.Pluralf(len(logs.holders),
 		"keep %s from being restarted, and wait until its registration is gone from ZooKeeper",
 		"keep %s from being restarted, and wait until their registrations are gone from ZooKeeper",
@@ -92,7 +92,7 @@ func (rp *remedyPlanner) rescue(logs awaitedLogs) Plan {
 
 // saveLogsAndKillHolders returns a plan that saves the logs and then kills their holders. It omits the
 // saving if none of the holders seems to be running.
-func (rp *remedyPlanner) saveLogsAndKillHolders(logs awaitedLogs) Plan {
+func (rp *remedyPlanner) saveLogsAndKillHolders(logs survivingLogs) Plan {
 	killHolders := kill(logs.holders...)
 	if !slices.ContainsFunc(logs.holders, rp.holderSeemsRunning) {
 		condition := text.Pluralf(len(logs.holders), "if it is still running", "if they are still running")
@@ -102,7 +102,7 @@ func (rp *remedyPlanner) saveLogsAndKillHolders(logs awaitedLogs) Plan {
 	save := planOf(action{
 		verb:    finding.ActionSaveLogs,
 		brokers: logs.holders,
-		words: fmt.Sprintf("check that the logs for %s are on %s, and save a copy",
+		description: fmt.Sprintf("check that the logs for %s are on %s, and save a copy",
 			NamePartitions(logs.partitions), model.NameBrokers(logs.holders)),
 	})
 	return sequence(save, killHolders.withTextAppended(", because a broker that recovers deletes them"))
@@ -116,7 +116,7 @@ func (c *knownCluster) holderSeemsRunning(id int32) bool {
 
 // cancelAndStartHolders returns a plan that cancels the deletion and starts the brokers again, or
 // leaves their start to the next audit.
-func (rp *remedyPlanner) cancelAndStartHolders(logs awaitedLogs) Plan {
+func (rp *remedyPlanner) cancelAndStartHolders(logs survivingLogs) Plan {
 	topics := topicsOf(logs.partitions)
 
 	// Without a request, only the controller remembers the deletion. If it is killed too, nothing is
@@ -136,12 +136,12 @@ func (rp *remedyPlanner) cancelAndStartHolders(logs awaitedLogs) Plan {
 
 // findLogsToRescue returns the surviving logs of the topics whose deletion request was removed. Other
 // code reads its cached result by calling logsToRescue.
-func (c *knownCluster) findLogsToRescue() awaitedLogs {
+func (c *knownCluster) findLogsToRescue() survivingLogs {
 	return c.survivingLogsOf(sortedKeys(c.halfDeleted()))
 }
 
 // survivingLogsOf returns the surviving logs of the given topics.
-func (c *knownCluster) survivingLogsOf(topics []string) (logs awaitedLogs) {
+func (c *knownCluster) survivingLogsOf(topics []string) (logs survivingLogs) {
 	for _, topic := range topics {
 		holdersByPartition := c.znodes.AwaitedHolders(c.view.Topic(topic))
 		if len(holdersByPartition) == 0 {
@@ -152,7 +152,7 @@ func (c *knownCluster) survivingLogsOf(topics []string) (logs awaitedLogs) {
 			logs.partitions = append(logs.partitions, model.TP(topic, partition))
 			logs.holders = model.SortedUnion(logs.holders, holdersByPartition[partition])
 		}
-		logs.toStart = model.SortedUnion(logs.toStart, c.downOf(c.topicHosts(topic)))
+		logs.toStart = model.SortedUnion(logs.toStart, c.downBrokersAmong(c.topicHosts(topic)))
 	}
 	logs.toStart = model.SortedUnion(logs.toStart, logs.holders)
 	return logs

@@ -52,12 +52,12 @@ func retireBrokers(rp *remedyPlanner, _ []*finding.Finding) []Proposal {
 func (rp *remedyPlanner) electAndReassignAfterEdits(r *retirement) Plan {
 	// If the elections cover every offline partition, their command needn't name each one.
 	coversAllOffline := len(r.unclean) == rp.view.OfflinePartitionCount
-	plan := sequence(rp.electBest(r.unclean, coversAllOffline), rp.reassignRetiredReplicas(r))
+	plan := sequence(rp.electBestReplicas(r.unclean, coversAllOffline), rp.reassignRetiredReplicas(r))
 
 	// Every write is computed from the znodes as they are now, so a second write to a topic's znode
 	// would undo the first. In that case, leave this part to the next audit.
 	for _, topic := range topicsOf(r.toEdit) {
-		if plan.edits(znode.TopicPath(topic)) {
+		if plan.editsZnode(znode.TopicPath(topic)) {
 			return auditAgain()
 		}
 	}
@@ -104,7 +104,7 @@ func (rp *remedyPlanner) brokersToRetire() []int32 {
 
 	// A broker that appears only as the target of reassignments may never have run. Such brokers
 	// have their own remedy, ifBrokersDoNotExist.
-	hasEverRun := func(id int32) bool { return rp.onlyTargetOf(id) == nil }
+	hasEverRun := func(id int32) bool { return rp.reassignmentsToUnusedBroker(id) == nil }
 	if !slices.ContainsFunc(down, hasEverRun) {
 		return nil
 	}

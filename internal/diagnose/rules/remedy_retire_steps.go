@@ -22,7 +22,7 @@ func checkNotStarting(gone []int32) Plan {
 		"make sure that %s is not starting up (a broker registers only after recovering its logs)",
 		"make sure that %s are not starting up (a broker registers only after recovering its logs)",
 		model.NameBrokers(gone))
-	return planOf(action{verb: finding.ActionLook, words: words, preparatory: true})
+	return planOf(action{verb: finding.ActionLook, description: words, preparatory: true})
 }
 
 // dataLossWarning returns a plan with no actions, only a warning about partitions that would lose
@@ -33,7 +33,7 @@ func (r *retirement) dataLossWarning() Plan {
 	if r.emptied == nil {
 		return Plan{}
 	}
-	plan := Plan{loses: r.emptied}.withSideEffect(finding.LosesAll,
+	plan := Plan{mayLoseRecords: r.emptied}.withSideEffect(finding.LosesAll,
 		fmt.Sprintf("all records in %s will be lost", NamePartitions(r.emptied)))
 
 	// The other partitions that need an unclean election keep their older records.
@@ -75,7 +75,7 @@ func (rp *remedyPlanner) removeFromAssignments(gone []int32, topics ...string) P
 		if isBeingDeleted {
 			description = fmt.Sprintf("remove %s from %s", goneNames, path)
 		}
-		edits = append(edits, rp.rewrite(description, topic, editPartition))
+		edits = append(edits, rp.rewriteAssignment(description, topic, editPartition))
 	}
 
 	return sequence(
@@ -104,7 +104,7 @@ func (rp *remedyPlanner) reassignRetiredReplicas(r *retirement) Plan {
 
 	// Before Kafka 2.4, an abandoned reassignment leaves its partitions with surplus replicas. Those
 	// on the lost brokers can be dropped instead of replaced.
-	withSurplus := rp.withSurplusOn(r.gone, r.toReassign)
+	withSurplus := rp.partitionsWithSurplusOn(r.gone, r.toReassign)
 
 	steps := []Plan{rp.unblockRetirement(r, withSurplus)}
 	if len(withSurplus) > 0 {
@@ -120,12 +120,12 @@ func (rp *remedyPlanner) reassignRetiredReplicas(r *retirement) Plan {
 // The plan is empty if there are none. withSurplus lists the partitions that have surplus replicas.
 func (rp *remedyPlanner) unblockRetirement(r *retirement, withSurplus []model.TopicPartition) Plan {
 	// Before Kafka 2.4, a running reassignment can't be replaced, only abandoned.
-	if r.alreadyReassigning && rp.predates24() {
+	if r.alreadyReassigning && rp.predatesKafka24() {
 		return rp.abandonMoves()
 	}
 
 	// A controller that remembers a partition's abandoned reassignment ignores a new one.
-	if !r.alreadyReassigning && slices.ContainsFunc(withSurplus, rp.mayRememberMove) {
+	if !r.alreadyReassigning && slices.ContainsFunc(withSurplus, rp.mayRememberReassignment) {
 		return moveController().withTextAppended(", because this one may still hold an abandoned reassignment")
 	}
 	return Plan{}
@@ -140,15 +140,15 @@ func (rp *remedyPlanner) replaceRetiredReplicas(r *retirement) Plan {
 	cmd := kstate("reassign", args)
 
 	// Only an admin request, which Kafka has since 2.4, can replace a running reassignment or add to one.
-	if rp.view.ReassigningCount() > 0 && !rp.predates24() {
-		cmd = rp.viaBrokers(cmd)
+	if rp.view.ReassigningCount() > 0 && !rp.predatesKafka24() {
+		cmd = rp.asAdminRequest(cmd)
 	}
 
 	words := text.Pluralf(len(r.gone), "reassign its replicas", "reassign their replicas")
 	if addsReplicas := len(r.fewerReplicas) < len(r.toReassign); addsReplicas {
 		words += ", which copies data"
 	}
-	return planOf(action{kind: RetireBroker, verb: finding.ActionRun, words: words, command: cmd})
+	return planOf(action{kind: RetireBroker, verb: finding.ActionRun, description: words, command: cmd})
 }
 
 // warnOfFewerReplicas returns a plan with no actions, only a warning that the replication factor of

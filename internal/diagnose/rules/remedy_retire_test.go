@@ -36,7 +36,7 @@ func TestRetirementWarningNamesEveryLoss(t *testing.T) {
 	warning = r.dataLossWarning()
 	checkEqual(t, "side effects", warning.sideEffects.String(), "all records in alone-0 will be lost")
 	checkEqual(t, "harm", warning.harm, finding.LosesAll)
-	checkEqual(t, "alone-0 is listed as lost", slices.Contains(warning.loses, alone), true)
+	checkEqual(t, "alone-0 is listed as lost", slices.Contains(warning.mayLoseRecords, alone), true)
 
 	// A partition whose other replica is out of sync loses its newest records.
 	const needsUncleanElection = true

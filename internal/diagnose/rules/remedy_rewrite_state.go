@@ -8,22 +8,22 @@ import (
 	"kstate/model/znode"
 )
 
-// writeStateBack returns a plan in which the operator rewrites the state znodes of the given partitions,
+// rewriteStateZnodes returns a plan in which the operator rewrites the state znodes of the given partitions,
 // which must belong to one topic. It can't be simulated, because the operator has to supply the last
 // leader and ISR.
-func (rp *remedyPlanner) writeStateBack(partitions ...model.TopicPartition) Plan {
+func (rp *remedyPlanner) rewriteStateZnodes(partitions ...model.TopicPartition) Plan {
 	topic := partitions[0].Topic
-	isMissing := func(path string) bool { return len(rp.subtree(path)) == 0 }
+	isMissing := func(path string) bool { return len(rp.subtreePaths(path)) == 0 }
 
 	// A state znode is /brokers/topics/T/partitions/N/state. Its parent and grandparent may be missing too.
 	var createGrandparent Plan
 	if path := znode.TopicPartitionsPath(topic); isMissing(path) {
-		createGrandparent = createParent(path)
+		createGrandparent = createParentZnode(path)
 	}
 	var createParents, writeStates []Plan
 	for _, tp := range partitions {
 		if path := znode.TopicPartitionPath(tp); isMissing(path) {
-			createParents = append(createParents, createParent(path))
+			createParents = append(createParents, createParentZnode(path))
 		}
 		writeStates = append(writeStates, rp.writeLastState(tp))
 	}
@@ -59,5 +59,5 @@ func (rp *remedyPlanner) writeLastState(tp model.TopicPartition) Plan {
 		description = fmt.Sprintf(
 			"write its last leader and ISR to %s, with a leader epoch above %d", path, highestEpoch)
 	}
-	return rp.write(description, path, nil) // with nil data, the operator supplies the value
+	return rp.writeZnode(description, path, nil) // with nil data, the operator supplies the value
 }

@@ -11,21 +11,21 @@ import (
 // This file plans the repair of a ZooKeeper that was restored from a backup. The znodes are then
 // older than the brokers' in-memory state, so the repair rolls them forward in two stages:
 //
-//  1. rollForward copies the brokers' leaders, ISRs and replica lists to the znodes, fences the
+//  1. startRollForward copies the brokers' leaders, ISRs and replica lists to the znodes, fences the
 //     controller, and asks the operator to run the audit again.
 //  2. If that audit finds repaired znodes, finishRollForward moves the controller and, if necessary,
 //     restarts the brokers.
 //
 // The individual writes are in remedy_rollback_writes.go.
 
-// rollForward returns a plan that updates znodes restored from a backup to match the brokers'
+// startRollForward returns a plan that updates znodes restored from a backup to match the brokers'
 // state. Restarting all brokers wouldn't be enough, because the restored ISRs may include replicas
 // that are missing records.
-func (rp *remedyPlanner) rollForward(*finding.Finding) Plan {
+func (rp *remedyPlanner) startRollForward(*finding.Finding) Plan {
 	var writes []Plan
 	for _, reported := range rp.partitionsToRollForward() {
-		if rp.isCredible(&reported) {
-			writes = append(writes, rp.writeReported(&reported))
+		if rp.isReportCredible(&reported) {
+			writes = append(writes, rp.writeReportedState(&reported))
 		} else {
 			// The brokers' ISR already comes from the backup, so the real one is lost.
 			writes = append(writes, rp.writeLargestLog(&reported))
@@ -56,7 +56,7 @@ func (rp *remedyPlanner) partitionsToRollForward() []state.ReportedPartition {
 			continue // the brokers don't know the partition
 		}
 		stored := rp.view.Leadership(reported.TopicPartition())
-		if reported.Epoch == stored.LeaderEpoch && rp.isCredible(&reported) {
+		if reported.Epoch == stored.LeaderEpoch && rp.isReportCredible(&reported) {
 			outdated = append(outdated, reported)
 		}
 	}
@@ -69,7 +69,7 @@ func (rp *remedyPlanner) partitionsToRollForward() []state.ReportedPartition {
 // restart. Kafka: Partition.makeLeader.
 func (rp *remedyPlanner) finishRollForward() Plan {
 	hasMissingTopics := len(rp.missingTopics()) > 0 // topics that exist only on the brokers
-	if rp.predates24() && !hasMissingTopics {
+	if rp.predatesKafka24() && !hasMissingTopics {
 		return sequence(moveController(), auditAgain()).withoutSimulation()
 	}
 
@@ -81,7 +81,7 @@ func (rp *remedyPlanner) finishRollForward() Plan {
 		withTextAppended(" without waiting for them to be in sync, so that they accept the restored znodes")
 	plan := sequence(recreateTopics, moveController(), restartAll).withoutSimulation()
 
-	if repaired := rp.rolledForward(); repaired != nil {
+	if repaired := rp.partitionsRolledForward(); repaired != nil {
 		plan = plan.withSideEffect(finding.HarmsWrites,
 			"unavailable until their brokers have restarted: "+NamePartitions(repaired))
 	}
@@ -92,13 +92,13 @@ func (rp *remedyPlanner) finishRollForward() Plan {
 	return plan
 }
 
-// rolledForward returns the partitions whose state znodes were repaired after a restore, but may
+// partitionsRolledForward returns the partitions whose state znodes were repaired after a restore, but may
 // still be ignored by the brokers. A repaired znode has a higher leader epoch than the brokers report,
 // and shows at least one of two further signs:
 //
 //   - Its version is lower than the brokers expect.
 //   - The controller epoch has since been raised as far as fenceController raises it.
-func (rp *remedyPlanner) rolledForward() (partitions []model.TopicPartition) {
+func (rp *remedyPlanner) partitionsRolledForward() (partitions []model.TopicPartition) {
 	for _, reported := range rp.znodes.Disputes() {
 		tp := reported.TopicPartition()
 		stored := rp.view.Leadership(tp)

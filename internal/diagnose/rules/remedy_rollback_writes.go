@@ -11,7 +11,7 @@ import (
 )
 
 // This file builds the znode writes that repair a ZooKeeper that was restored from a backup. They
-// bring the znodes up to date with what the brokers have reported; see rollForward for their order.
+// bring the znodes up to date with what the brokers have reported; see startRollForward for their order.
 // A write with nil data leaves the value blank, for the operator to fill in.
 
 // writeLargestLog returns a plan for a partition whose real ISR is lost. The plan makes the replica
@@ -23,7 +23,7 @@ func (rp *remedyPlanner) writeLargestLog(reported *state.ReportedPartition) Plan
 	// Another replica may have records that the new leader lacks.
 	var lossWarning Plan
 	if len(reported.Replicas) > 1 {
-		lossWarning = Plan{loses: []model.TopicPartition{tp}}
+		lossWarning = Plan{mayLoseRecords: []model.TopicPartition{tp}}
 	}
 
 	leader := rp.replicaWithLargestReportedLog(reported)
@@ -31,7 +31,7 @@ func (rp *remedyPlanner) writeLargestLog(reported *state.ReportedPartition) Plan
 		description := fmt.Sprintf(
 			"make the replica with the most records the leader and only ISR member, with a higher leader epoch, in %s",
 			path)
-		return sequence(lossWarning, rp.write(description, path, nil))
+		return sequence(lossWarning, rp.writeZnode(description, path, nil))
 	}
 
 	repaired := *rp.view.Leadership(tp)
@@ -40,7 +40,7 @@ func (rp *remedyPlanner) writeLargestLog(reported *state.ReportedPartition) Plan
 	repaired.LeaderEpoch += safeLeaderEpoch
 	description := fmt.Sprintf("set broker %d, which has the largest log kstate can see, as the leader in %s",
 		leader, path)
-	return sequence(lossWarning, rp.write(description, path, znode.EncodePartitionState(repaired)))
+	return sequence(lossWarning, rp.writeZnode(description, path, znode.EncodePartitionState(repaired)))
 }
 
 // replicaWithLargestReportedLog returns the broker that reported the largest log for the partition,
@@ -80,7 +80,7 @@ func (rp *remedyPlanner) writeMovedReplicas() Plan {
 			}
 		}
 		description := "write the brokers' replica lists to " + znode.TopicPath(topic)
-		steps = append(steps, rp.rewrite(description, topic, editPartition))
+		steps = append(steps, rp.rewriteAssignment(description, topic, editPartition))
 	}
 	return series(steps, "write the brokers' replica lists to the znodes for %d topics", len(steps))
 }
@@ -94,7 +94,7 @@ const electionsSinceBackup = 100_000
 // Kafka: KafkaZkClient.wrapRequestWithControllerEpochCheck.
 func (rp *remedyPlanner) fenceController() Plan {
 	epoch := znode.EncodeControllerEpoch(rp.view.Epoch + electionsSinceBackup)
-	return rp.write("raise the controller epoch, which blocks all leader elections until another controller takes over",
+	return rp.writeZnode("raise the controller epoch, which blocks all leader elections until another controller takes over",
 		znode.ControllerEpochPath, epoch)
 }
 
@@ -110,22 +110,22 @@ func (rp *remedyPlanner) createMissingTopics() Plan {
 	for _, topic := range topics {
 		steps = append(steps, rp.createZnodesOf(topic)...)
 	}
-	return series(steps, "recreate the znodes for %s", text.FirstOf(topics, FewLines, ", ")).
+	return series(steps, "recreate the znodes for %s", text.FirstOf(topics, ShortListLen, ", ")).
 		withCaveat("get the configuration, topic id, replicas, leaders and ISRs from kafka-topics.sh --describe or the brokers' logs").
 		withCaveat(fmt.Sprintf("set the leader epoch to %d in each state", safeLeaderEpoch))
 }
 
 // createZnodesOf returns the steps that recreate a topic's znodes, parents first.
 func (rp *remedyPlanner) createZnodesOf(topic string) (steps []Plan) {
-	create := func(path string) Plan { return rp.write("create "+path, path, nil) }
+	create := func(path string) Plan { return rp.writeZnode("create "+path, path, nil) }
 
-	if configPath := znode.TopicConfigPath(topic); !rp.lookup(configPath).Exists {
+	if configPath := znode.TopicConfigPath(topic); !rp.lookupZnode(configPath).Exists {
 		steps = append(steps, create(configPath))
 	}
-	steps = append(steps, create(znode.TopicPath(topic)), createParent(znode.TopicPartitionsPath(topic)))
+	steps = append(steps, create(znode.TopicPath(topic)), createParentZnode(znode.TopicPartitionsPath(topic)))
 	for _, n := range rp.partitionsKnownFromLogs(topic) {
 		tp := model.TP(topic, n)
-		steps = append(steps, createParent(znode.TopicPartitionPath(tp)), create(znode.TopicPartitionStatePath(tp)))
+		steps = append(steps, createParentZnode(znode.TopicPartitionPath(tp)), create(znode.TopicPartitionStatePath(tp)))
 	}
 	return steps
 }

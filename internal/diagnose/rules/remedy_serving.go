@@ -13,8 +13,8 @@ import (
 // Either an in-sync follower holds up acks=all writes, or the leader answers requests with an error,
 // which the code calls a refusal. Only the brokers' responses reveal these problems.
 
-// endStall returns the plans for a follower that has stopped fetching but is still in the ISR.
-func (rp *remedyPlanner) endStall(f *finding.Finding) []Plan {
+// stalledISRMemberRemedies returns the plans for a follower that has stopped fetching but is still in the ISR.
+func (rp *remedyPlanner) stalledISRMemberRemedies(f *finding.Finding) []Plan {
 	tp := partitionOf(f)
 	follower := *f.Broker
 	leader := rp.view.Partition(tp).Leader()
@@ -48,26 +48,26 @@ func (rp *remedyPlanner) endStall(f *finding.Finding) []Plan {
 	return []Plan{repair, stopFollower.withLowerRank()}
 }
 
-// endRefusal returns the plans for a broker that rejects requests for a partition that it should be leading.
-func (rp *remedyPlanner) endRefusal(f *finding.Finding) []Plan {
+// leaderRefusalRemedies returns the plans for a broker that rejects requests for a partition that it should be leading.
+func (rp *remedyPlanner) leaderRefusalRemedies(f *finding.Finding) []Plan {
 	id := *f.Broker
 	tp := partitionOf(f)
 
 	reason, _ := rp.whyRefused(id, rp.refusalOf(f))
 	switch reason {
-	case electionNotHeard:
+	case notNotifiedOfElection:
 		return rp.missedUpdatesRemedies(id)
 	case outdatedISR:
 		return []Plan{moveController().withoutSimulation()}
 	case stillStarting:
 		return []Plan{waitForStart(id)}
-	case onlyBusy:
+	case recentlyElected:
 		return []Plan{waitForBusyBrokers()}
-	case oldLog: // the broker has a log for the partition, but doesn't serve it
+	case logNotServed: // the broker has a log for the partition, but doesn't serve it
 		log, _ := rp.answers().Log(id, tp)
 		return rp.removeOldLog(id, tp, log)
 	case failedLogDir:
-		return []Plan{seeBroker(id)} // refers to "kstate why broker"
+		return []Plan{referToBroker(id)} // refers to "kstate why broker"
 	case higherLeaderEpoch:
 		return []Plan{rp.restart(rp.hostsOfFencedPartitions(tp.Topic)...).withoutSimulation()}
 	default:

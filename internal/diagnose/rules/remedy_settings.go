@@ -19,15 +19,15 @@ import (
 // its default at the next start, so it may delete or reject records long after the repair.
 // Kafka: LogManager.fetchTopicConfigOverrides.
 
-// removeFatalSettings returns a plan for topic configs that would keep a broker from starting. It
+// repairFatalConfigs returns a plan for topic configs that would keep a broker from starting. It
 // corrects them, or deletes the config znode if the topic exists neither in ZooKeeper nor on the brokers.
-func (rp *remedyPlanner) removeFatalSettings(f *finding.Finding) Plan {
-	topicExists := rp.lookup(znode.TopicPath(f.Topic)).Exists || slices.Contains(rp.missingTopics(), f.Topic)
+func (rp *remedyPlanner) repairFatalConfigs(f *finding.Finding) Plan {
+	topicExists := rp.lookupZnode(znode.TopicPath(f.Topic)).Exists || slices.Contains(rp.missingTopics(), f.Topic)
 	if !topicExists {
-		return rp.remove(f.Path)
+		return rp.deleteZnodes(f.Path)
 	}
 
-	keys := rp.fatalSettings(f.Topic).names()
+	keys := rp.fatalSettingsOf(f.Topic).configNames()
 	plan := rp.correctSettings(f.Topic, keys)
 
 	// Turning tiered storage off would make any records in the remote tier unreachable.
@@ -38,8 +38,8 @@ func (rp *remedyPlanner) removeFatalSettings(f *finding.Finding) Plan {
 	return plan
 }
 
-// correctInvalidSettings returns a plan that corrects the topic configs that the controller fails to parse.
-func (rp *remedyPlanner) correctInvalidSettings(topic string) Plan {
+// repairUnparsableConfigs returns a plan that corrects the topic configs that the controller fails to parse.
+func (rp *remedyPlanner) repairUnparsableConfigs(topic string) Plan {
 	settings := rp.topicSettings(topic)
 
 	// The controller parses a topic's configs to see whether unclean election is allowed. Put each
@@ -54,7 +54,7 @@ func (rp *remedyPlanner) correctInvalidSettings(topic string) Plan {
 	// If no single value is at fault, the operator has to rewrite the whole znode.
 	if len(invalidKeys) == 0 {
 		path := znode.TopicConfigPath(topic)
-		return rp.write(fmt.Sprintf("write the configuration to %s again", path), path, nil)
+		return rp.writeZnode(fmt.Sprintf("write the configuration to %s again", path), path, nil)
 	}
 	return rp.correctSettings(topic, invalidKeys)
 }
@@ -68,22 +68,22 @@ func (rp *remedyPlanner) correctSettings(topic string, invalidKeys []string) Pla
 	// The operator fills in the values of blankKeys, and the plan itself chooses those of overrides.
 	blankKeys := invalidKeys
 	overrides := map[string]string{}
-	description := rp.correctionOf(topic, blankKeys)
+	description := rp.describeConfigCorrection(topic, blankKeys)
 
 	if rp.correctionRisksUncleanElection(topic, invalidKeys) {
 		overrides[uncleanKey] = "false"
 		blankKeys = slices.DeleteFunc(slices.Clone(invalidKeys), func(key string) bool { return key == uncleanKey })
 		if len(blankKeys) == 0 {
-			data := rp.changedSettings(topic, nil, overrides)
-			return rp.write(fmt.Sprintf("set %s=false in %s", uncleanKey, path), path, data)
+			data := rp.encodeChangedConfig(topic, nil, overrides)
+			return rp.writeZnode(fmt.Sprintf("set %s=false in %s", uncleanKey, path), path, data)
 		}
-		description = fmt.Sprintf("%s, and set %s=false there", rp.correctionOf(topic, blankKeys), uncleanKey)
+		description = fmt.Sprintf("%s, and set %s=false there", rp.describeConfigCorrection(topic, blankKeys), uncleanKey)
 	}
 
 	// The simulated znode omits the blank keys, because there the default is as good as any valid value.
-	simulated := rp.changedSettings(topic, blankKeys, overrides)
+	simulated := rp.encodeChangedConfig(topic, blankKeys, overrides)
 	shown := rp.settingsWithPlaceholders(topic, blankKeys, overrides)
-	return rp.writeWithGaps(description, path, shown, simulated).withCaveat(
+	return rp.writeZnodeTemplate(description, path, shown, simulated).withCaveat(
 		fmt.Sprintf("replace %s with the intended value, in single quotes", blankValue),
 		"do not remove a setting, or brokers will use their default on the next start and may delete or reject records",
 	)
@@ -96,7 +96,7 @@ func (rp *remedyPlanner) correctionRisksUncleanElection(topic string, invalidKey
 	if t == nil || t.PartitionCounts[model.OfflinePartition] == 0 {
 		return false
 	}
-	return rp.mayBeUnclean(topic) || slices.Contains(invalidKeys, model.UncleanSetting)
+	return rp.mayAllowUncleanElection(topic) || slices.Contains(invalidKeys, model.UncleanSetting)
 }
 
 // settingsWithPlaceholders returns the contents of a topic's config znode with the overrides applied,
@@ -108,7 +108,7 @@ func (rp *remedyPlanner) settingsWithPlaceholders(topic string, keys []string, o
 	for _, key := range keys {
 		overrides[key] = ""
 	}
-	data := rp.changedSettings(topic, nil, overrides)
+	data := rp.encodeChangedConfig(topic, nil, overrides)
 
 	for _, key := range keys {
 		empty := fmt.Appendf(nil, `"%s":""`, key)
@@ -118,7 +118,7 @@ func (rp *remedyPlanner) settingsWithPlaceholders(topic string, keys []string, o
 	return string(data)
 }
 
-// raiseFlag returns a plan that enables topic deletion in LinkedIn's Kafka, which has a znode for that.
-func (rp *remedyPlanner) raiseFlag() Plan {
-	return rp.write("write true to "+znode.TopicDeletionFlagPath, znode.TopicDeletionFlagPath, []byte("true"))
+// enableTopicDeletionFlag returns a plan that enables topic deletion in LinkedIn's Kafka, which has a znode for that.
+func (rp *remedyPlanner) enableTopicDeletionFlag() Plan {
+	return rp.writeZnode("write true to "+znode.TopicDeletionFlagPath, znode.TopicDeletionFlagPath, []byte("true"))
 }

@@ -9,33 +9,33 @@ import (
 // This file has the remedies for a broker that is running but is missing the controller's updates, so
 // that its metadata is stale. The cause may lie with the controller, or with the connection between the two.
 
-// refreshStaleMetadata returns the plans for a finding about a broker with stale metadata.
-func (rp *remedyPlanner) refreshStaleMetadata(f *finding.Finding) []Plan {
+// staleMetadataRemedies returns the plans for a finding about a broker with stale metadata.
+func (rp *remedyPlanner) staleMetadataRemedies(f *finding.Finding) []Plan {
 	return rp.missedUpdatesRemedies(*f.Broker)
 }
 
 // missedUpdatesRemedies returns the plans for a broker that is missing the controller's updates.
 func (rp *remedyPlanner) missedUpdatesRemedies(id int32) (plans []Plan) {
-	if rp.protocolTooNewFor(rp.controllerStatus().ID, id) {
+	if rp.sendsTooNewProtocol(rp.controllerStatus().ID, id) {
 		return rp.matchProtocols(id)
 	}
 
-	controllerMissedRestart := rp.missedReturnRoot(id) != ""
+	controllerMissedRestart := rp.missedRestartRootCause(id) != ""
 	if controllerMissedRestart {
 		return []Plan{moveController().withoutSimulation()}
 	}
 
-	allIgnoreController := rp.brokersIfAllIgnoreController() != nil
+	allIgnoreController := rp.brokersIfNoneHearsController() != nil
 	if allIgnoreController && !rp.mayBeBusy(id) {
 		// Simulated brokers remember no controller epoch, so they can't reproduce this.
-		for _, plan := range rp.makeControllerHeard() {
+		for _, plan := range rp.ignoredControllerRemedies() {
 			plans = append(plans, plan.withoutSimulation())
 		}
 		return plans
 	}
 
 	// A low controller epoch may affect only some brokers, because a restarted broker accepts any epoch.
-	if rp.epochIsTooLow() || rp.epochWasReset() {
+	if rp.controllerEpochIsTooLow() || rp.controllerEpochWasReset() {
 		findEpochFault := rp.findCauseAtController(id, "a controller epoch that is too low, or else "+connectionFaults)
 		plans = append(plans, sequence(findEpochFault, rp.raiseEpoch()).withoutSimulation())
 	}

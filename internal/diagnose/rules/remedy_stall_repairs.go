@@ -20,7 +20,7 @@ import (
 //	find the cause in broker 3's server.log (a slow link, disk or broker, or else the network connection, ...)
 //	fix the cause so that broker 3 can fetch from the leader, broker 1
 func repairFetching(follower int32, leaders ...int32) Plan {
-	causes := fmt.Sprintf("%s, or else %s", slowness, connectionFaults)
+	causes := fmt.Sprintf("%s, or else %s", slownessCauses, connectionFaults)
 	fix := text.Pluralf(len(leaders),
 		"fix the cause so that broker %d can fetch from the leader, %s",
 		"fix the cause so that broker %d can fetch from the leaders, %s",
@@ -37,7 +37,7 @@ func (rp *remedyPlanner) repairISRWrites(leader int32, connectionEnds []int32) P
 		causes = "the network, its ZooKeeper session, or the state znode's version or ACL"
 	}
 
-	destination := rp.isrWriter() // "the controller (broker 1)" or "ZooKeeper"
+	destination := rp.isrUpdateRecipient() // "the controller (broker 1)" or "ZooKeeper"
 	fix := fmt.Sprintf("fix the cause so that broker %d can reach %s", leader, destination)
 	return sequence(findCause(leader, causes, serverLog), repairNetwork(fix, connectionEnds...))
 }
@@ -70,7 +70,7 @@ func replaceDamagedFollowerLogs(stall *replicationStall) Plan {
 // It reports false if none of them has a suitable replica.
 func (rp *remedyPlanner) electOtherLeaders(stall *replicationStall) (plan Plan, ok bool) {
 	var steps []Plan
-	for _, tp := range term.First(stall.partitions, maxCommands) {
+	for _, tp := range term.First(stall.partitions, maxSeparateCommands) {
 		p := rp.view.Partition(tp)
 		if p.Reassigning {
 			continue
@@ -86,7 +86,7 @@ func (rp *remedyPlanner) electOtherLeaders(stall *replicationStall) (plan Plan, 
 		return Plan{}, false
 	}
 
-	if len(stall.partitions) > maxCommands {
+	if len(stall.partitions) > maxSeparateCommands {
 		steps = append(steps, auditAgain().withTextAppended(" for the other partitions"))
 	}
 	return sequence(steps...), true
@@ -100,17 +100,17 @@ func (rp *remedyPlanner) canReplaceStalledLeader(tp model.TopicPartition, id int
 			return false
 		}
 	}
-	isFlapping := rp.flapRoot(tp, id) != "" // it keeps re-registering or leaving the ISR
+	isFlapping := rp.flappingRootCause(tp, id) != "" // it keeps re-registering or leaving the ISR
 	return !isFlapping && rp.znodes.ReplicaMayLead(tp, id).Verdict == state.Yes
 }
 
 // electInSync returns a plan that makes the given in-sync replica the leader of tp.
 func electInSync(tp model.TopicPartition, leader int32) Plan {
 	return planOf(action{
-		kind:    ElectNamed,
-		verb:    finding.ActionRun,
-		words:   fmt.Sprintf("make broker %d the leader of %s", leader, tp),
-		command: kstate("elect run", option("--leader", fmt.Sprint(leader)), partitionOptions(tp)),
+		kind:        ElectNamed,
+		verb:        finding.ActionRun,
+		description: fmt.Sprintf("make broker %d the leader of %s", leader, tp),
+		command:     kstate("elect run", option("--leader", fmt.Sprint(leader)), partitionOptions(tp)),
 		dashboardCommands: []command.Command{command.MoveLeaders{
 			Goal:   command.NamedLeader,
 			Scope:  model.Scope{Subject: model.PartitionAsSubject(tp)},

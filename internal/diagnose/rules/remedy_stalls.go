@@ -25,7 +25,7 @@ func (rp *remedyPlanner) stallRemedies(stall *replicationStall) []Plan {
 // planStallRemedies returns the remedies for a replication stall, the most likely to help first.
 // None of them is simulated, because simulated followers always catch up.
 func (rp *remedyPlanner) planStallRemedies(stall *replicationStall) (plans []Plan) {
-	if stall.merelySlow {
+	if stall.fetchesTooSlowly {
 		return rp.slowFollowerRemedies(stall)
 	}
 
@@ -49,7 +49,7 @@ func (rp *remedyPlanner) planStallRemedies(stall *replicationStall) (plans []Pla
 // propose a restart, which would make the follower lag on all its partitions.
 func (rp *remedyPlanner) slowFollowerRemedies(stall *replicationStall) []Plan {
 	diagnose := inspectionStep("find out what is slowing broker %d down (%s, possibly on the leader's side). "+
-		"If nothing is saturated, raise num.replica.fetchers", stall.followers[0], slowness)
+		"If nothing is saturated, raise num.replica.fetchers", stall.followers[0], slownessCauses)
 	repair := repairNetwork("remove the bottleneck or reduce the write load", stall.connectionEnds...)
 	speedUp := sequence(diagnose, repair)
 
@@ -66,12 +66,12 @@ func (rp *remedyPlanner) stalledLogRemedies(stall *replicationStall) (plans []Pl
 	restart := rp.restartAfterError(follower)
 
 	// If all of a partition's followers are stalled, the leader's log is the more likely cause.
-	if examineLeadersLog := rp.suspectLeadersLog(stall); examineLeadersLog != nil {
+	if examineLeadersLog := rp.examineSuspectLeaderLog(stall); examineLeadersLog != nil {
 		return append(examineLeadersLog, restart)
 	}
 
 	tp := stall.partitions[0]
-	causes := fmt.Sprintf("%s, or else a damaged log for %s, either there or on broker %d", slowness, tp, stall.leader)
+	causes := fmt.Sprintf("%s, or else a damaged log for %s, either there or on broker %d", slownessCauses, tp, stall.leader)
 	if rp.hasTopicID(tp.Topic) {
 		causes += ", or a changed topic id"
 	}
@@ -118,7 +118,7 @@ func (rp *remedyPlanner) stalledFetcherRemedies(stall *replicationStall) (plans 
 
 	// If the follower isn't missing any records, its leaders may be unable to write their ISRs
 	// instead. Such a stall has at least two leaders, so one of them isn't the controller.
-	if stall.caughtUp {
+	if stall.hasAllRecords {
 		controller := rp.controllerStatus().ID
 		leader := model.Without(stall.leaders(), []int32{controller})[0]
 		return append(plans, rp.repairISRWrites(leader, []int32{leader, controller}), moveIfISRChangesFail(leader))

@@ -8,7 +8,7 @@ import (
 )
 
 // This file has the Proposers that start dead brokers. They choose which brokers to start, and
-// remedyPlanner.bringBack builds the plan that starts them without losing records. Brokers that can be
+// remedyPlanner.startSafely builds the plan that starts them without losing records. Brokers that can be
 // started safely only by a single plan form a group; see remedyPlanner.startGroup.
 
 // startBrokers is a Proposer that starts the dead brokers.
@@ -24,17 +24,17 @@ func (rp *remedyPlanner) proposeStarts() (proposals []Proposal) {
 	}
 
 	// If only a few brokers are down, they may have failed for unrelated reasons, so each group gets a plan.
-	if len(down) <= FewLines {
+	if len(down) <= ShortListLen {
 		for remaining := down; len(remaining) > 0; {
 			group := rp.startGroup(remaining[:1])
-			proposals = append(proposals, Proposal{Plan: rp.bringBack(group)})
+			proposals = append(proposals, Proposal{Plan: rp.startSafely(group)})
 			remaining = model.Without(remaining, group)
 		}
 		if len(proposals) == 1 {
 			return proposals // the only group has all the brokers
 		}
 	}
-	return append(proposals, Proposal{Plan: rp.bringBack(down), LastResort: true})
+	return append(proposals, Proposal{Plan: rp.startSafely(down), LastResort: true})
 }
 
 // startReportedBrokers is like startBrokers, but is for findings about the dead brokers themselves.
@@ -45,7 +45,7 @@ func startReportedBrokers(rp *remedyPlanner, findings []*finding.Finding) (propo
 		// The ISRs prove the start order safe, so offer the plan even if it can't be simulated.
 		proposal.Proven = true
 
-		covered := slices.Concat(proposal.Brokers(finding.ActionStart), proposal.postponed)
+		covered := slices.Concat(proposal.Brokers(finding.ActionStart), proposal.postponedStarts)
 		for _, f := range findings {
 			if slices.Contains(covered, *f.Broker) {
 				proposal.For = f
@@ -56,10 +56,10 @@ func startReportedBrokers(rp *remedyPlanner, findings []*finding.Finding) (propo
 	return proposals
 }
 
-// gatherReplicas is a Proposer for partitions with no in-sync replica. It proposes starting all
+// startReplicasBeforeElection is a Proposer for partitions with no in-sync replica. It proposes starting all
 // their replicas before electing one, because any of them may have the most records. The plan isn't
 // simulated, because starting the replicas doesn't by itself produce a leader.
-func gatherReplicas(rp *remedyPlanner, findings []*finding.Finding) (proposals []Proposal) {
+func startReplicasBeforeElection(rp *remedyPlanner, findings []*finding.Finding) (proposals []Proposal) {
 	var toStart []int32
 	hasDeadReplica := map[model.TopicPartition]bool{}
 	for _, p := range rp.leaderlessPartitions() {
@@ -68,7 +68,7 @@ func gatherReplicas(rp *remedyPlanner, findings []*finding.Finding) (proposals [
 		}
 
 		// A broker with an unparsable registration looks dead, but may be running.
-		dead := slices.DeleteFunc(rp.downOf(p.replicas), rp.hasUnparsableRegistration)
+		dead := slices.DeleteFunc(rp.downBrokersAmong(p.replicas), rp.hasUnparsableRegistration)
 		hasDeadReplica[p.TopicPartition] = len(dead) > 0
 		toStart = append(toStart, model.Without(dead, toStart)...)
 	}
@@ -77,7 +77,7 @@ func gatherReplicas(rp *remedyPlanner, findings []*finding.Finding) (proposals [
 	}
 
 	// One plan serves all of those partitions.
-	plan := sequence(rp.bringBack(rp.startGroup(toStart)), rp.auditToCompareLogs()).withoutSimulation()
+	plan := sequence(rp.startSafely(rp.startGroup(toStart)), rp.auditToCompareLogs()).withoutSimulation()
 	for _, f := range findings {
 		if hasDeadReplica[partitionOf(f)] {
 			proposals = append(proposals, Proposal{Plan: plan, For: f})

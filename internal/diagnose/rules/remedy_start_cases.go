@@ -15,8 +15,8 @@ import (
 // and the other replicas truncate their logs. kstate can't see a dead broker's disk, so the plan that
 // starts the brokers has a case for each possibility: all, some or none of the holders have their data.
 
-// bringBack returns a plan that safely starts a group of dead brokers, as returned by startGroup.
-func (rp *remedyPlanner) bringBack(group []int32) Plan {
+// startSafely returns a plan that safely starts a group of dead brokers, as returned by startGroup.
+func (rp *remedyPlanner) startSafely(group []int32) Plan {
 	// If a topic may be half deleted, any start may lose records. Only the live brokers can tell.
 	if rp.mustQueryBeforeStarting(group) {
 		return sequence(rp.saveLogs(group), queryBeforeStarting(group))
@@ -24,9 +24,9 @@ func (rp *remedyPlanner) bringBack(group []int32) Plan {
 
 	// A broker whose logs such a deletion may have removed has an intact disk but no records, so no
 	// case about disks would fit it. Leave it to the next audit.
-	if maybeEmptied := rp.startLast(group); maybeEmptied != nil {
+	if maybeEmptied := rp.brokersToStartLast(group); maybeEmptied != nil {
 		others := model.Without(group, maybeEmptied)
-		return sequence(rp.bringBack(others), auditBeforeStarting(maybeEmptied))
+		return sequence(rp.startSafely(others), auditBeforeStarting(maybeEmptied))
 	}
 
 	holders := slices.DeleteFunc(slices.Clone(group), func(id int32) bool { return !rp.holdsLastCopy(id) })
@@ -67,14 +67,14 @@ func (rp *remedyPlanner) startIfNoDiskLost(group, holders []int32) Plan {
 	if len(holders) == len(group) {
 		plan.trailingCondition = text.Pluralf(len(group), "if it still has its data", "if they still have their data")
 	}
-	return ifDisks(plan, holders, nil)
+	return withDiskCondition(plan, holders, nil)
 }
 
 // startIfDisksLost returns the case in which exactly the holders in lost have lost their disks.
 func (rp *remedyPlanner) startIfDisksLost(group, holders, lost []int32) Plan {
 	needed := slices.DeleteFunc(slices.Clone(group), rp.canStayDown)
 	kept := model.Without(holders, lost)
-	return ifDisks(rp.startWithLostDisks(needed, lost), kept, lost)
+	return withDiskCondition(rp.startWithLostDisks(needed, lost), kept, lost)
 }
 
 // startIfSomeDisksLost returns the cases in which some, but not all, of three or more holders have
@@ -94,13 +94,13 @@ func (rp *remedyPlanner) startIfSomeDisksLost(holders []int32) []Plan {
 	disableUnclean := rp.disableUnclean(topicsOf(endangered))
 
 	forHumans := sequence(
-		rp.saveLastCopies(start(holders...)),
+		rp.saveLogsBefore(start(holders...)),
 		disableUnclean,
 		manualStartStep(nil, "start only those that still have their data"),
 		auditAgain(),
 	)
 	cases := []Plan{forHumans.withCondition("if some of them have lost their disks")}
-	implied := Plan{implied: true, skipsSimulation: true}
+	implied := Plan{coveredByPrevious: true, skipsSimulation: true}
 
 	// If it takes a long series of commands to disable unclean election, don't repeat it for each
 	// broker. Give it once and leave the starts to the next audit, which won't need it.
@@ -110,7 +110,7 @@ func (rp *remedyPlanner) startIfSomeDisksLost(holders []int32) []Plan {
 
 	for _, id := range holders {
 		startOne := sequence(implied, disableUnclean, start(id))
-		cases = append(cases, ifDisks(startOne, []int32{id}, nil))
+		cases = append(cases, withDiskCondition(startOne, []int32{id}, nil))
 	}
 	return cases
 }
@@ -124,7 +124,7 @@ func (rp *remedyPlanner) holdsLastCopy(id int32) bool {
 	}
 	for _, p := range rp.leaderlessPartitions() {
 		// The ISR doesn't count if it will be emptied first, by the cancellation of the topic's deletion.
-		if len(p.replicas) > 1 && slices.Contains(p.deadInSync, id) && !rp.willLoseISR(p.TopicPartition) {
+		if len(p.replicas) > 1 && slices.Contains(p.deadInSync, id) && !rp.cancellationEmptiesISR(p.TopicPartition) {
 			return true
 		}
 	}
@@ -134,14 +134,14 @@ func (rp *remedyPlanner) holdsLastCopy(id int32) bool {
 // canStayDown reports whether a recovery can go ahead without the broker. That is the case if the
 // broker may never have run and hosts no offline partition.
 func (rp *remedyPlanner) canStayDown(id int32) bool {
-	mayNeverHaveRun := rp.onlyTargetOf(id) != nil // it appears only as the target of reassignments
-	isOnBroker := func(p leaderless) bool { return slices.Contains(p.replicas, id) }
+	mayNeverHaveRun := rp.reassignmentsToUnusedBroker(id) != nil // it appears only as the target of reassignments
+	isOnBroker := func(p leaderlessPartition) bool { return slices.Contains(p.replicas, id) }
 	return mayNeverHaveRun && !slices.ContainsFunc(rp.leaderlessPartitions(), isOnBroker)
 }
 
-// ifDisks returns a copy of p that applies only if the brokers in kept still have their data and
+// withDiskCondition returns a copy of p that applies only if the brokers in kept still have their data and
 // the brokers in lost don't, as in "if broker 1 has lost its disk and broker 2 still has its data".
-func ifDisks(p Plan, kept, lost []int32) Plan {
+func withDiskCondition(p Plan, kept, lost []int32) Plan {
 	var clauses []string
 	if len(lost) > 0 {
 		clauses = append(clauses,

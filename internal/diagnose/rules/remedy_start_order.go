@@ -11,9 +11,9 @@ import (
 // For example, if an offline partition allows unclean election and has replicas 1 and 2 but only 2 in
 // its ISR, then broker 2 must be up before broker 1 starts.
 
-// A leaderless describes an offline partition and the dead brokers whose start order affects its
+// A leaderlessPartition describes an offline partition and the dead brokers whose start order affects its
 // next election.
-type leaderless struct {
+type leaderlessPartition struct {
 	model.TopicPartition
 	replicas []int32
 
@@ -28,31 +28,31 @@ type leaderless struct {
 
 // needsUncleanElection reports whether the partition has several replicas but can't get a leader
 // from its ISR, no matter which brokers start.
-func (p leaderless) needsUncleanElection() bool {
+func (p leaderlessPartition) needsUncleanElection() bool {
 	return len(p.deadInSync) == 0 && !p.awaitsElection && len(p.replicas) > 1
 }
 
 // findLeaderless returns the offline partitions that have a state znode and aren't being deleted.
 // Call it through rp.leaderlessPartitions, which caches the result.
-func (rp *remedyPlanner) findLeaderless() []leaderless {
-	list := make([]leaderless, 0, rp.view.OfflinePartitionCount)
+func (rp *remedyPlanner) findLeaderless() []leaderlessPartition {
+	list := make([]leaderlessPartition, 0, rp.view.OfflinePartitionCount)
 	down := rp.downBrokers()
 	for t := range rp.view.Topics() {
 		if t.PartitionCounts[model.OfflinePartition] == 0 || rp.view.IsQueued(t.Name) {
 			continue
 		}
-		mayBeUnclean := rp.mayBeUnclean(t.Name)
+		mayBeUnclean := rp.mayAllowUncleanElection(t.Name)
 
 		for n, p := range t.Partitions() {
 			if p.Leadership == nil || p.State != model.OfflinePartition {
 				continue
 			}
 			tp := model.TP(t.Name, n)
-			offline := leaderless{
+			offline := leaderlessPartition{
 				TopicPartition: tp,
 				replicas:       p.Assignment.Replicas,
-				deadInSync:     rp.downOf(rp.cleanCandidates(p)),
-				awaitsElection: rp.inSyncIsUp(tp),
+				deadInSync:     rp.downBrokersAmong(rp.cleanElectionCandidates(p)),
+				awaitsElection: rp.hasOnlineCleanCandidate(tp),
 				anyReplicaUp:   len(rp.onlineReplicas(tp)) > 0,
 			}
 			if mayBeUnclean && !offline.awaitsElection && len(offline.replicas) > 1 {
@@ -66,7 +66,7 @@ func (rp *remedyPlanner) findLeaderless() []leaderless {
 
 // findRiskyToStart returns the dead brokers whose start may cause an unclean election for a partition
 // that allows one. The argument down lists all dead brokers.
-func (rp *remedyPlanner) findRiskyToStart(p *leaderless, down []int32) []int32 {
+func (rp *remedyPlanner) findRiskyToStart(p *leaderlessPartition, down []int32) []int32 {
 	// The controller looks for leaders whenever any broker starts. So if an out-of-sync replica is up,
 	// or may be because the input doesn't show who is down, even a broker that doesn't host the
 	// partition can set off its election.
@@ -75,14 +75,14 @@ func (rp *remedyPlanner) findRiskyToStart(p *leaderless, down []int32) []int32 {
 	if p.anyReplicaUp || outOfSyncMayBeUp {
 		return model.Without(down, p.deadInSync)
 	}
-	return rp.downOf(model.Without(p.replicas, p.deadInSync))
+	return rp.downBrokersAmong(model.Without(p.replicas, p.deadInSync))
 }
 
 // startGroup returns the dead brokers in ids, plus any other dead brokers that must be started in
 // the same plan for it to be safe. Two brokers belong together if they share an offline partition
 // or if one must start before the other.
 func (rp *remedyPlanner) startGroup(ids []int32) []int32 {
-	group := rp.downOf(ids)
+	group := rp.downBrokersAmong(ids)
 	isLeftOut := func(id int32) bool { return !slices.Contains(group, id) && !rp.view.IsLiveOrShuttingDown(id) }
 
 	// A new member may link the group to further partitions, so repeat until it stops growing.
@@ -97,7 +97,7 @@ func (rp *remedyPlanner) startGroup(ids []int32) []int32 {
 				continue // the group doesn't affect it
 			}
 			if slices.ContainsFunc(p.replicas, isLeftOut) || slices.ContainsFunc(p.riskyToStart, isLeftOut) {
-				group = rp.downOf(slices.Concat(group, p.replicas, p.riskyToStart))
+				group = rp.downBrokersAmong(slices.Concat(group, p.replicas, p.riskyToStart))
 			}
 		}
 	}
@@ -108,8 +108,8 @@ func (rp *remedyPlanner) startGroup(ids []int32) []int32 {
 
 // startInOrder returns a plan that starts the given brokers in an order that avoids unclean
 // elections in the given offline partitions. It assumes that the brokers still have their data.
-func (rp *remedyPlanner) startInOrder(ids []int32, offline []leaderless) Plan {
-	stages, unprotected := startOrder(ids, offline)
+func (rp *remedyPlanner) startInOrder(ids []int32, offline []leaderlessPartition) Plan {
+	stages, unprotected := planStartStages(ids, offline)
 
 	plan := rp.disableUnclean(topicsOf(unprotected))
 	for i, stage := range stages {
@@ -120,7 +120,7 @@ func (rp *remedyPlanner) startInOrder(ids []int32, offline []leaderless) Plan {
 		}
 	}
 
-	if len(stages) > FewLines {
+	if len(stages) > ShortListLen {
 		return plan.withCaveat("the order matters only if unclean election is enabled for the brokers or a topic")
 	}
 	return plan
@@ -145,15 +145,15 @@ func (rp *remedyPlanner) startLastStage(ids []int32) Plan {
 	return start(ids...).withTextAppended("%s", text.Pluralf(len(ids), " if it is down", " if they are down"))
 }
 
-// startOrder divides the given brokers into stages that can be started without causing an unclean
+// planStartStages divides the given brokers into stages that can be started without causing an unclean
 // election. For each of the given partitions, an in-sync replica starts before any broker that
 // could trigger such an election. It always finds a safe order if one exists, because starting one
 // broker never makes another unsafe. If none exists, the second result lists the partitions for
 // which unclean election must be disabled.
-func startOrder(ids []int32, offline []leaderless) (stages [][]int32, unprotected []model.TopicPartition) {
+func planStartStages(ids []int32, offline []leaderlessPartition) (stages [][]int32, unprotected []model.TopicPartition) {
 	// The order matters to a partition if a broker that is risky for it is to start. It can protect
 	// the partition only if one of its in-sync replicas is to start too.
-	var awaitingInSync []*leaderless
+	var awaitingInSync []*leaderlessPartition
 	for i := range offline {
 		p := &offline[i]
 		if !overlap(p.riskyToStart, ids) {
@@ -179,7 +179,7 @@ func startOrder(ids []int32, offline []leaderless) (stages [][]int32, unprotecte
 
 		stages = append(stages, stage)
 		remaining = model.Without(remaining, stage)
-		awaitingInSync = slices.DeleteFunc(awaitingInSync, func(p *leaderless) bool {
+		awaitingInSync = slices.DeleteFunc(awaitingInSync, func(p *leaderlessPartition) bool {
 			return overlap(p.deadInSync, stage)
 		})
 	}
@@ -188,7 +188,7 @@ func startOrder(ids []int32, offline []leaderless) (stages [][]int32, unprotecte
 
 // brokersSafeToStart returns the brokers in ids whose start can't cause an unclean election in any
 // of the given partitions.
-func brokersSafeToStart(ids []int32, partitions []*leaderless) []int32 {
+func brokersSafeToStart(ids []int32, partitions []*leaderlessPartition) []int32 {
 	safe := slices.Clone(ids)
 	for _, p := range partitions {
 		safe = slices.DeleteFunc(safe, func(id int32) bool { return slices.Contains(p.riskyToStart, id) })

@@ -12,14 +12,14 @@ import (
 // brokers, topics and pending requests from ZooKeeper, so one bad znode can stop it. Such a znode is
 // called a startup blocker.
 
-// unblock returns plans that repair or remove the startup blocker at f.Path.
-func (rp *remedyPlanner) unblock(f *finding.Finding) []Plan {
+// repairStartupBlocker returns plans that repair or remove the startup blocker at f.Path.
+func (rp *remedyPlanner) repairStartupBlocker(f *finding.Finding) []Plan {
 	ref := znode.ParsePath(f.Path)
 	switch ref.Kind {
 	case znode.PreferredReplicaElectionKind, znode.ReassignPartitionsKind:
 		return rp.withdrawRequest(f)
 	case znode.BrokerKind:
-		return []Plan{correctRegistration(ref.Broker)}
+		return []Plan{repairRegistration(ref.Broker)}
 	case znode.TopicKind:
 		return rp.unblockTopic(ref.Topic)
 	case znode.PartitionStateKind:
@@ -33,7 +33,7 @@ func (rp *remedyPlanner) unblock(f *finding.Finding) []Plan {
 // renews its watch on a deleted request znode only if it performed the deletion.
 // Kafka: PreferredReplicaElectionHandler, PartitionReassignmentHandler.
 func (rp *remedyPlanner) withdrawRequest(f *finding.Finding) []Plan {
-	remove := rp.remove(f.Path)
+	remove := rp.deleteZnodes(f.Path)
 	if rp.controllerStatus().Status != model.ControllerActive {
 		return []Plan{remove}
 	}
@@ -49,7 +49,7 @@ func (rp *remedyPlanner) withdrawRequest(f *finding.Finding) []Plan {
 
 // unblockTopic returns the plans for a topic that has a startup blocker among its znodes.
 func (rp *remedyPlanner) unblockTopic(name string) (plans []Plan) {
-	if isUnreadable := rp.unreadableTopic(name) != ""; isUnreadable {
+	if isUnreadable := rp.whyTopicUnreadable(name) != ""; isUnreadable {
 		plans = append(plans, rp.repairTopic(name))
 	}
 
@@ -61,13 +61,13 @@ func (rp *remedyPlanner) unblockTopic(name string) (plans []Plan) {
 	// If the topic is being deleted anyway, remove what remains of it or let kstate take over.
 	if rp.view.IsQueued(name) && rp.deleteEnabled() {
 		paths := []string{znode.TopicPath(name), znode.TopicConfigPath(name), znode.DeleteTopicPath(name)}
-		remaining := slices.DeleteFunc(paths, func(path string) bool { return !rp.lookup(path).Exists })
+		remaining := slices.DeleteFunc(paths, func(path string) bool { return !rp.lookupZnode(path).Exists })
 		takeControl := planOf(action{
-			verb:    finding.ActionOther,
-			words:   "make kstate the controller, since it can skip this topic",
-			command: kstate("control --take-over --fix half-deleted-topics"),
+			verb:        finding.ActionOther,
+			description: "make kstate the controller, since it can skip this topic",
+			command:     kstate("control --take-over --fix half-deleted-topics"),
 		})
-		plans = append(plans, rp.remove(remaining...), takeControl)
+		plans = append(plans, rp.deleteZnodes(remaining...), takeControl)
 	}
 	return plans
 }
@@ -79,20 +79,20 @@ func (rp *remedyPlanner) unblockPartitionState(tp model.TopicPartition) []Plan {
 		// Both plans below move the controller, which must wait until all the blockers are repaired.
 		return []Plan{remove}
 	}
-	return []Plan{rp.writeStateBack(tp), rp.thenMoveController(remove)}
+	return []Plan{rp.rewriteStateZnodes(tp), rp.thenMoveController(remove)}
 }
 
 // correctBlockers is a Proposer that suggests, as a last resort, correcting each startup blocker by
-// hand. It skips a blocker for which remedyPlanner.unblock already has a manual plan.
+// hand. It skips a blocker for which remedyPlanner.repairStartupBlocker already has a manual plan.
 func correctBlockers(rp *remedyPlanner, findings []*finding.Finding) (proposals []Proposal) {
 	isManual := func(p Plan) bool { return !p.CanSimulate() }
 	for _, f := range findings {
-		hasManualPlan := slices.ContainsFunc(rp.unblock(f), isManual)
+		hasManualPlan := slices.ContainsFunc(rp.repairStartupBlocker(f), isManual)
 		if f.Path == "" || hasManualPlan {
 			continue
 		}
 
-		correct := rp.write("correct "+f.Path, f.Path, nil) // with nil data, the operator supplies the value
+		correct := rp.writeZnode("correct "+f.Path, f.Path, nil) // with nil data, the operator supplies the value
 		proposals = append(proposals, Proposal{Plan: correct, For: f, LastResort: true})
 	}
 	return proposals

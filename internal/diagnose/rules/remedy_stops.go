@@ -13,9 +13,9 @@ import (
 // doesn't reveal this, because it shows only the final state. This file predicts the harm, as
 // "kstate check --if-down" does, reduces it by starting dead brokers first, and warns about the rest.
 
-// afterHarmlessStarts prepends steps to p that start dead brokers and wait for them to catch up. It
+// withDeadBrokersStartedFirst prepends steps to p that start dead brokers and wait for them to catch up. It
 // does so only if clients would then be less affected when p stops other brokers.
-func (rp *remedyPlanner) afterHarmlessStarts(p Plan) Plan {
+func (rp *remedyPlanner) withDeadBrokersStartedFirst(p Plan) Plan {
 	if !rp.canWaitForStarts(p) {
 		return p
 	}
@@ -73,7 +73,7 @@ func (rp *remedyPlanner) canWaitForStarts(p Plan) bool {
 func (rp *remedyPlanner) deadBrokersToStart(partitions []model.TopicPartition) []int32 {
 	var dead []int32
 	for _, tp := range partitions {
-		deadReplicas := rp.downOf(rp.view.Assignment(tp).Origin())
+		deadReplicas := rp.downBrokersAmong(rp.view.Assignment(tp).Origin())
 		dead = append(dead, model.Without(deadReplicas, dead)...)
 	}
 
@@ -82,9 +82,9 @@ func (rp *remedyPlanner) deadBrokersToStart(partitions []model.TopicPartition) [
 	return rp.startGroup(dead)
 }
 
-// WithCostOfStops adds warnings to p about how clients will be affected while the brokers it stops
+// WithDowntimeWarnings adds warnings to p about how clients will be affected while the brokers it stops
 // are down.
-func (rp *remedyPlanner) WithCostOfStops(p Plan) Plan {
+func (rp *remedyPlanner) WithDowntimeWarnings(p Plan) Plan {
 	if rp.stoppedBy(p) == nil {
 		return p
 	}
@@ -115,7 +115,7 @@ func (rp *remedyPlanner) unsafeFirstStop(p Plan) (id int32, reason string) {
 	}
 
 	for _, id := range rp.stoppedBy(planOf(p.actions[firstChange])) {
-		if reason := rp.whyUnsafeToStop(id, p.cures...); reason != "" {
+		if reason := rp.whyUnsafeToStop(id, p.repairedBrokers...); reason != "" {
 			return id, reason
 		}
 	}

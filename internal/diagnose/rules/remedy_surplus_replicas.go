@@ -10,9 +10,9 @@ import (
 // replicas. If a broker with such a surplus replica is gone for good, the replica can simply be
 // dropped. Replacing it would replicate data needlessly.
 
-// withSurplusOn returns those of the partitions that have their intended number of in-sync replicas
+// partitionsWithSurplusOn returns those of the partitions that have their intended number of in-sync replicas
 // even without goneBrokers. It returns nil if the cluster is known to run Kafka 2.4 or later.
-func (rp *remedyPlanner) withSurplusOn(
+func (rp *remedyPlanner) partitionsWithSurplusOn(
 	goneBrokers []int32, partitions []model.TopicPartition,
 ) (surplus []model.TopicPartition) {
 	if !rp.mayPredate24() {
@@ -29,7 +29,7 @@ func (rp *remedyPlanner) withSurplusOn(
 
 		p := rp.view.Partition(tp)
 		intended := usualCount[tp.Topic]
-		if p.Reassigning && rp.predates24() {
+		if p.Reassigning && rp.predatesKafka24() {
 			intended = len(p.Assignment.Target())
 		}
 		if intended == 0 || !p.IsOnline() {
@@ -61,9 +61,9 @@ func (rp *remedyPlanner) dropSurplus(goneBrokers []int32, partitions []model.Top
 	)
 }
 
-// mayRememberMove reports whether the current controller has written tp's state, and so may have
+// mayRememberReassignment reports whether the current controller has written tp's state, and so may have
 // started the abandoned reassignment. If it did, it would ignore a new reassignment of tp even though
 // the original request has been deleted. Kafka 2.3: KafkaController.processPartitionReassignment.
-func (rp *remedyPlanner) mayRememberMove(tp model.TopicPartition) bool {
+func (rp *remedyPlanner) mayRememberReassignment(tp model.TopicPartition) bool {
 	return rp.view.Leadership(tp).ControllerEpoch == rp.view.Epoch
 }

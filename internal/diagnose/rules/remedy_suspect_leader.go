@@ -10,9 +10,9 @@ import (
 // If several followers lag behind one leader and behind no other, they are unlikely to have failed
 // independently. The plans in this file therefore ask the operator to examine the leader first.
 
-// suspectLeader returns a plan to examine tp's leader if it is the likely cause of its followers' lag.
+// examineSuspectLeader returns a plan to examine tp's leader if it is the likely cause of its followers' lag.
 // Otherwise it returns nil.
-func (rp *remedyPlanner) suspectLeader(tp model.TopicPartition, p *model.Partition) []Plan {
+func (rp *remedyPlanner) examineSuspectLeader(tp model.TopicPartition, p *model.Partition) []Plan {
 	if !rp.leaderLikelyCausesLag(tp, p) {
 		return nil
 	}
@@ -22,14 +22,14 @@ func (rp *remedyPlanner) suspectLeader(tp model.TopicPartition, p *model.Partiti
 	)}
 }
 
-// examineLeaderOfFollower is like suspectLeader, for the first partition on which the follower is lagging.
+// examineLeaderOfFollower is like examineSuspectLeader, for the first partition on which the follower is lagging.
 func (rp *remedyPlanner) examineLeaderOfFollower(follower int32) []Plan {
 	lagging := rp.workloadOf(follower).lagging
 	if len(lagging) == 0 {
 		return nil
 	}
 	tp := lagging[0]
-	return rp.suspectLeader(tp, rp.view.Partition(tp))
+	return rp.examineSuspectLeader(tp, rp.view.Partition(tp))
 }
 
 // leaderLikelyCausesLag reports whether tp's leader is the best explanation for followers that lag
@@ -53,7 +53,7 @@ func (rp *remedyPlanner) leaderLikelyCausesLag(tp model.TopicPartition, p *model
 // allInSyncSomewhere reports whether each of the brokers shares some ISR with another broker.
 func (rp *remedyPlanner) allInSyncSomewhere(brokers []int32) bool {
 	for _, id := range brokers {
-		if !rp.replication().synced[id] {
+		if !rp.replication().sharesISR[id] {
 			return false
 		}
 	}
@@ -69,10 +69,10 @@ func examineLeader(id int32) Plan {
 	return readLogs(description, serverLog)
 }
 
-// suspectLeadersLog is for a stall, a group of replicas that stay out of sync for the same reason. If
+// examineSuspectLeaderLog is for a stall, a group of replicas that stay out of sync for the same reason. If
 // one of its partitions has several followers and all of them are stalled, it returns a plan to examine
 // the leader's log. Otherwise it returns nil.
-func (rp *remedyPlanner) suspectLeadersLog(stall *replicationStall) []Plan {
+func (rp *remedyPlanner) examineSuspectLeaderLog(stall *replicationStall) []Plan {
 	for _, tp := range stall.partitions {
 		followers := model.Without(rp.view.Assignment(tp).Replicas, []int32{stall.leader})
 		notStalled := func(id int32) bool { return rp.stallOf(tp, id) == nil }

@@ -61,7 +61,7 @@ func (ab *actionBuilder) removeThrottle(topic string) Plan {
 	return planOf(action{
 		kind:              RemoveThrottle,
 		verb:              finding.ActionRun,
-		words:             "remove the throttle from " + topic,
+		description:       "remove the throttle from " + topic,
 		command:           kstate("reassign --throttle none", option("--topic", topic)),
 		dashboardCommands: []command.Command{command.RemoveThrottle{Topic: topic}},
 		changes:           ab.throttleRemovalChanges(topic),
@@ -84,7 +84,7 @@ func (ab *actionBuilder) throttleRemovalChanges(topic string) []finding.Change {
 	changes := []finding.Change{} // not nil, which would mean that the step can't be simulated
 	for _, edit := range configs.RemoveTopics([]string{topic}, running) {
 		data := znode.EncodeConfig(edit.Apply(topicConfig))
-		changes = append(changes, writeChange(znodeSet, edit.Path(), data))
+		changes = append(changes, znodeWriteChange(znodeSet, edit.Path(), data))
 	}
 	return changes
 }
@@ -93,7 +93,7 @@ func (ab *actionBuilder) throttleRemovalChanges(topic string) []finding.Change {
 // twice the highest of the given limits, and twice the rate at which the reassigned partitions grow.
 func (ab *actionBuilder) raiseThrottle(limits []rateLimit) Plan {
 	const ceiling = 1 << 40 // bytes per second: beyond any network, and far from an overflow
-	highestLimit := throttle.Rate(slices.MaxFunc(limits, compareRates).rate)
+	highestLimit := throttle.Rate(slices.MaxFunc(limits, compareRates).bytesPerSecond)
 	needed := min(2*max(highestLimit, ab.growthOfMoves()), ceiling)
 
 	rate := throttle.Suggested
@@ -104,7 +104,7 @@ func (ab *actionBuilder) raiseThrottle(limits []rateLimit) Plan {
 	return planOf(action{
 		kind:              RemoveThrottle, // this kind also covers raising a throttle
 		verb:              finding.ActionRun,
-		words:             fmt.Sprintf("raise the throttle to %s, or as far as the network allows", rate),
+		description:       fmt.Sprintf("raise the throttle to %s, or as far as the network allows", rate),
 		command:           kstate("reassign", option("--throttle", rate.Argument())),
 		dashboardCommands: []command.Command{command.SetThrottle{BytesPerSecond: int64(rate)}},
 	})
@@ -115,7 +115,7 @@ func (ab *actionBuilder) raiseThrottle(limits []rateLimit) Plan {
 func (c *knownCluster) measureGrowthOfMoves() (rate throttle.Rate) {
 	for tp, p := range partitionsNotBeingDeleted(c.view) {
 		if p.Reassigning && p.IsOnline() {
-			log, _ := c.sizedLog(p.Leader(), tp)
+			log, _ := c.logWithKnownSize(p.Leader(), tp)
 			rate += throttle.Rate(max(log.Growth, 0))
 		}
 	}

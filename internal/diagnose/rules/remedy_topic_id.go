@@ -90,7 +90,7 @@ func (rp *remedyPlanner) groupUnservedLogs(broker int32, tp model.TopicPartition
 	return unservedLogGroup{
 		first:   unserved[0],
 		count:   len(unserved),
-		folders: fmt.Sprintf("%d folders (%s)", len(unserved), folderNames(unserved)),
+		folders: fmt.Sprintf("%d folders (%s)", len(unserved), partitionDirNames(unserved)),
 	}
 }
 
@@ -149,5 +149,5 @@ func clearUnfinishedDeletion() Plan {
 
 // logPath returns the path of a partition's log on the given broker.
 func (rp *remedyPlanner) logPath(id int32, tp model.TopicPartition, log state.Log) string {
-	return path.Join(dirOf(rp.answer(id), log), tp.String())
+	return path.Join(logDirPath(rp.answer(id), log), tp.String())
 }

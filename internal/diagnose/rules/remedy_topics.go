@@ -11,14 +11,14 @@ import (
 
 // repairTopic returns a plan in which the operator rewrites a topic znode that can't be decoded.
 func (rp *remedyPlanner) repairTopic(topic string) Plan {
-	if rp.hasMalformedID(topic) {
+	if rp.hasMalformedTopicID(topic) {
 		return rp.restoreTopicID(topic)
 	}
 
 	path := znode.TopicPath(topic)
 	description := fmt.Sprintf("write %s again with each partition's replicas "+
 		"and the topic_id from each replica's partition.metadata file, if there is one", path)
-	return rp.write(description, path, nil) // the operator supplies the data
+	return rp.writeZnode(description, path, nil) // the operator supplies the data
 }
 
 // restoreTopicID returns a plan that writes the topic's original ID back to its znode, because
@@ -27,27 +27,27 @@ func (rp *remedyPlanner) restoreTopicID(topic string) Plan {
 	path := znode.TopicPath(topic)
 	description := fmt.Sprintf(
 		"write %s again with its topic_id, which brokers keep in each replica's partition.metadata file", path)
-	return rp.write(description, path, nil) // the operator supplies the data
+	return rp.writeZnode(description, path, nil) // the operator supplies the data
 }
 
-// hasMalformedID reports whether it is the topic_id field that makes a topic's znode unreadable.
-func (rp *remedyPlanner) hasMalformedID(topic string) bool {
+// hasMalformedTopicID reports whether it is the topic_id field that makes a topic's znode unreadable.
+func (rp *remedyPlanner) hasMalformedTopicID(topic string) bool {
 	znodeErr, found := rp.znodes.ZnodeError(znode.TopicPath(topic))
 	return found && znodeErr.Field == "topic_id"
 }
 
-// unreadableTopic returns the reason why a topic's znode can't be read, or "" if it can be read or
+// whyTopicUnreadable returns the reason why a topic's znode can't be read, or "" if it can be read or
 // there is no such topic.
-func (rp *remedyPlanner) unreadableTopic(name string) string {
+func (rp *remedyPlanner) whyTopicUnreadable(name string) string {
 	if t := rp.view.Topic(name); t != nil {
 		return t.Unreadable
 	}
 	return ""
 }
 
-// openMarkers returns a plan that repairs the ACL on /admin/delete_topics, under which topics are
+// repairDeleteTopicsACL returns a plan that repairs the ACL on /admin/delete_topics, under which topics are
 // marked for deletion.
-func (rp *remedyPlanner) openMarkers() Plan {
+func (rp *remedyPlanner) repairDeleteTopicsACL() Plan {
 	const (
 		locked  = znode.DeleteTopicsPath
 		example = znode.TopicsPath
@@ -62,7 +62,7 @@ func (rp *remedyPlanner) openMarkers() Plan {
 // cancelDeletions is a Proposer that cancels the deletion of each finding's topic. It proposes nothing
 // if no other controller could take over.
 func cancelDeletions(rp *remedyPlanner, findings []*finding.Finding) (proposals []Proposal) {
-	if !rp.hasSuccessor() {
+	if !rp.newControllerCanStart() {
 		return nil
 	}
 	for _, f := range findings {

@@ -17,9 +17,9 @@ import (
 // To the controller, and so in a simulation, the return of such a broker is an ordinary start. This
 // file adapts the plans that start a broker to its real condition.
 
-// reconnectingZombies returns a copy of p that restores the ZooKeeper connection of zombies instead of
+// withZombiesReconnected returns a copy of p that restores the ZooKeeper connection of zombies instead of
 // starting them. A restart would fail the writes that they still serve.
-func (rp *remedyPlanner) reconnectingZombies(p Plan) Plan {
+func (rp *remedyPlanner) withZombiesReconnected(p Plan) Plan {
 	if !slices.ContainsFunc(p.Brokers(finding.ActionStart), rp.isZombie) {
 		return p
 	}
@@ -41,7 +41,7 @@ func (rp *remedyPlanner) reconnectingZombies(p Plan) Plan {
 func (rp *remedyPlanner) reconnectOrStart(step action) Plan {
 	dead := slices.DeleteFunc(slices.Clone(step.brokers), rp.isZombie)
 	zombies := model.Without(step.brokers, dead)
-	suffix := step.addition // such as " and wait until it is up"
+	suffix := step.qualifier // such as " and wait until it is up"
 
 	description := fmt.Sprintf("restore the connection from %s to ZooKeeper", model.NameBrokers(zombies))
 	reconnect := repairNetwork(description, zombies...).withTextAppended("%s", suffix)
@@ -51,9 +51,9 @@ func (rp *remedyPlanner) reconnectOrStart(step action) Plan {
 	return sequence(reconnect, start(dead...).withTextAppended("%s", suffix))
 }
 
-// stopUnreconnected returns a plan that stops f's zombie, so that its clients find the leaders that have
+// stopZombie returns a plan that stops f's zombie, so that its clients find the leaders that have
 // replaced it. It is shown after the plan that restores the connection, to which its condition refers.
-func (rp *remedyPlanner) stopUnreconnected(f *finding.Finding) []Plan {
+func (rp *remedyPlanner) stopZombie(f *finding.Finding) []Plan {
 	if len(rp.view.Live()) == 0 || len(f.Partitions) == 0 {
 		return nil // there is no broker to take over, or nothing to take over
 	}
@@ -65,9 +65,9 @@ func (rp *remedyPlanner) stopUnreconnected(f *finding.Finding) []Plan {
 	return []Plan{plan}
 }
 
-// endProcesses returns the steps to run before p if p starts a broker whose old process is in the way.
+// endOldProcesses returns the steps to run before p if p starts a broker whose old process is in the way.
 // That is the case for a hung broker, and for a zombie that p replaces with an empty broker.
-func (rp *remedyPlanner) endProcesses(p Plan) Plan {
+func (rp *remedyPlanner) endOldProcesses(p Plan) Plan {
 	startedEmpty := p.Brokers(finding.ActionStartEmpty)
 
 	var steps Plan
@@ -87,7 +87,7 @@ func (rp *remedyPlanner) endProcesses(p Plan) Plan {
 func (rp *remedyPlanner) checkNoneIsRunning(p Plan) Plan {
 	// A plan that applies only if a disk is lost already presumes that its broker is dead.
 	isLostDisk := func(c finding.Condition) bool { return c.Fact == finding.FactDiskLost }
-	if slices.ContainsFunc(p.facts, isLostDisk) {
+	if slices.ContainsFunc(p.conditionFacts, isLostDisk) {
 		return Plan{}
 	}
 
@@ -107,7 +107,7 @@ func (rp *remedyPlanner) checkNoneIsRunning(p Plan) Plan {
 func (rp *remedyPlanner) reclaimForeignBrokers(p Plan) Plan {
 	var steps Plan
 	for _, id := range p.Brokers(finding.ActionStart, finding.ActionStartEmpty) {
-		if isForeign := rp.runsElsewhere(id) != ""; isForeign {
+		if isForeign := rp.describeForeign(id) != ""; isForeign {
 			reconfigure := manualStep("point broker %d's zookeeper.connect at this cluster", id).
 				withCaveat("it will keep exiting while any meta.properties in its log.dirs has the other cluster's id")
 			steps = sequence(steps, stop(id), reconfigure)

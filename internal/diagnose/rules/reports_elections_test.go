@@ -93,7 +93,7 @@ func explainsElectionError(e *finding.Explanation, electionType, code string) bo
 	case "ELIGIBLE_LEADERS_NOT_AVAILABLE":
 		return hasNoCandidate(e) || isFencedByNewerEpoch(e)
 	case "NO_ANSWER": // the controller fails at the request, and never responds
-		return e.Availability == unavailable && hasUnusableZnodes(e)
+		return e.Availability == partitionUnavailable && hasUnusableZnodes(e)
 	case "ELECTION_NOT_NEEDED":
 		if electionType == "preferred" {
 			return needsNoPreferredElection(e)
@@ -119,14 +119,14 @@ func hasUnusableZnodes(e *finding.Explanation) bool {
 
 // A preferred election can be needless if the partition has a leader, or may get one during the takeover.
 func needsNoPreferredElection(e *finding.Explanation) bool {
-	hasLeader := e.Leadership == preferred || e.Leadership == notPreferred || preferredReplica(e).Leader
+	hasLeader := e.Leadership == ledByPreferred || e.Leadership == ledByNonPreferred || preferredReplica(e).Leader
 	return hasLeader || isElectedAtTakeover(e) || isTreatedAsNew(e)
 }
 
 // An unclean election is needless if the partition is online, or comes online during the takeover.
 func needsNoUncleanElection(e *finding.Explanation) bool {
 	isInitializedAtTakeover := isTreatedAsNew(e) && hasLiveReplica(e)
-	return e.Availability == available || isElectedAtTakeover(e) || isInitializedAtTakeover
+	return e.Availability == partitionAvailable || isElectedAtTakeover(e) || isInitializedAtTakeover
 }
 
 // A new controller holds every election that it can, before it handles any request.

@@ -53,7 +53,7 @@ func TestTopicExplanationsMatchReports(t *testing.T) {
 
 func checkTopic(t *testing.T, e *finding.Explanation, want expectedTopic) {
 	t.Helper()
-	gotDeleting := e.State != NotDeleting
+	gotDeleting := e.State != deletionNotRequested
 	checkEqual(t, e.Name+" is being deleted", gotDeleting, want.Deleting)
 
 	switch {
@@ -92,7 +92,7 @@ func checkPartition(t *testing.T, e *finding.Explanation, want expectedPartition
 	t.Helper()
 	wantOnline := want.State == "OnlinePartition"
 	checkEqual(t, "State of "+e.Name, e.State, want.State)
-	checkEqual(t, e.Name+" is available", e.Availability == available, wantOnline)
+	checkEqual(t, e.Name+" is available", e.Availability == partitionAvailable, wantOnline)
 
 	// An online partition counts as a problem only if it has a finding as severe as an error.
 	wantProblem := !wantOnline || hasErrorFinding(e)

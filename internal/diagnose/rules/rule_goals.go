@@ -11,9 +11,9 @@ import (
 // A fixedPartitionTest reports whether an online partition is in the state that a remedy should reach.
 type fixedPartitionTest func(after *knownCluster, tp model.TopicPartition, p *model.Partition) bool
 
-// whenOnline returns a Rule.IsFixed that requires the finding's partition to be online and to pass
+// fixedWhenOnline returns a Rule.IsFixed that requires the finding's partition to be online and to pass
 // extraTest, which may be nil.
-func whenOnline(extraTest fixedPartitionTest) func(*knownCluster, *finding.Finding) bool {
+func fixedWhenOnline(extraTest fixedPartitionTest) func(*knownCluster, *finding.Finding) bool {
 	return func(after *knownCluster, f *finding.Finding) bool {
 		tp := partitionOf(f)
 		p := after.view.Partition(tp)
@@ -27,12 +27,14 @@ func whenOnline(extraTest fixedPartitionTest) func(*knownCluster, *finding.Findi
 	}
 }
 
-// znodeGone is a Rule.IsFixed that requires the finding's znode to have been deleted.
-func znodeGone(after *knownCluster, f *finding.Finding) bool { return !after.lookup(f.Path).Exists }
+// fixedWhenZnodeGone is a Rule.IsFixed that requires the finding's znode to have been deleted.
+func fixedWhenZnodeGone(after *knownCluster, f *finding.Finding) bool {
+	return !after.lookupZnode(f.Path).Exists
+}
 
-// deletionSettled is a Rule.IsFixed that reports whether f's topic is gone. For an internal topic, it
+// isDeletionResolved is a Rule.IsFixed that reports whether f's topic is gone. For an internal topic, it
 // instead reports whether the topic still exists and is no longer marked for deletion.
-func deletionSettled(after *knownCluster, f *finding.Finding) bool {
+func isDeletionResolved(after *knownCluster, f *finding.Finding) bool {
 	if model.IsInternalTopic(f.Topic) {
 		return after.view.KnowsTopic(f.Topic) && !after.view.IsQueued(f.Topic)
 	}

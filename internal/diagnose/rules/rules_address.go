@@ -22,7 +22,7 @@ var addressNotRoutableRule = Rule{
 	Summary:      "%d brokers advertise an address that no other machine can reach",
 	Needs:        state.LiveBrokers | state.Registrations,
 	CheckCluster: findAddressNotRoutable,
-	RootCauseID:  kindAndBrokerAsRoot,
+	RootCauseID:  brokerProblemAsRootCause,
 	DatedBy:      datedByBrokerRegistration,
 	Explain:      explainAddressNotRoutable,
 	Remedies:     []Proposer{onePlanPerFinding(fixAddressNotRoutable)},
@@ -39,7 +39,7 @@ func findAddressNotRoutable(pass *checkPass) {
 			Severity: pass.localAddressSeverity(id, address),
 			Text:     address.String(),
 			Broker:   &id,
-			Endpoint: addressOf(address.Endpoint),
+			Endpoint: formatEndpoint(address.Endpoint),
 		})
 	}
 }
@@ -60,12 +60,12 @@ func (pass *checkPass) localAddressSeverity(id int32, address localAddress) find
 // isFullyInSync reports whether a broker shares an ISR with another broker and has no lagging replica.
 func (pass *checkPass) isFullyInSync(id int32) bool {
 	replication := pass.replication()
-	return replication.synced[id] && replication.behind[id] == 0
+	return replication.sharesISR[id] && replication.unexplainedLags[id] == 0
 }
 
 // mayHoldUpDeletion reports whether a topic's deletion may be waiting for the controller to reach the broker.
 func (pass *checkPass) mayHoldUpDeletion(id int32) bool {
-	if pass.hearsController(id) {
+	if pass.hearsFromController(id) {
 		return false
 	}
 	for topic := range pass.view.TopicsToBeDeleted.All() {
@@ -104,7 +104,7 @@ func (rp *remedyPlanner) addressCause(a localAddress) finding.Cause {
 		Kind:      string(AddressNotRoutable),
 		Text:      a.String(),
 		Blocking:  true,
-		BlockedBy: []string{downBrokerRoot(a.broker)},
+		BlockedBy: []string{downBrokerCauseID(a.broker)},
 		Evidence:  []finding.Evidence{rp.registrationEvidence(a.broker, rp.view.Broker(a.broker))},
 		Remedies:  rp.hints(correctAddress(a.broker)),
 	}

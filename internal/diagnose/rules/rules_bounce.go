@@ -12,9 +12,9 @@ import (
 // controller was working, so that ZooKeeper still lists it as a leader.
 const LeaderWithoutLog Kind = "leader-without-log"
 
-// bounceRules come before controllerRules in the rule table, because the operator must see their findings
+// lostDataRules come before controllerRules in the rule table, because the operator must see their findings
 // before repairing the controller. The next working controller would make the data loss permanent.
-var bounceRules = []Rule{leaderWithoutLogRule}
+var lostDataRules = []Rule{leaderWithoutLogRule}
 
 var leaderWithoutLogRule = Rule{
 	Kind:     LeaderWithoutLog,
@@ -22,8 +22,8 @@ var leaderWithoutLogRule = Rule{
 	Description: "from the brokers: a broker has come back without its data, and no controller has noticed. " +
 		"Once it is a leader again, its followers will delete their records",
 	Needs:          state.Znodes | state.LiveBrokers | state.States,
-	CheckCluster:   perAnswer(findLeaderWithoutLog), // for each broker that was queried
-	RootCauseID:    kindAndBrokerAsRoot,
+	CheckCluster:   perBrokerAnswer(findLeaderWithoutLog), // for each broker that was queried
+	RootCauseID:    brokerProblemAsRootCause,
 	Explain:        markBlocking,
 	Remedies:       []Proposer{onePlanPerFinding(fixLeaderWithoutLog)},
 	CannotSimulate: true,

@@ -23,13 +23,13 @@ var noFollowerInSyncRule = Rule{
 	Description:  "no broker is in sync with any other, so all of them have the same problem",
 	Needs:        state.LiveBrokers | state.Registrations | state.States,
 	CheckCluster: findNoFollowerInSync,
-	RootCauseID:  func(*finding.Finding) string { return replicationRoot },
+	RootCauseID:  func(*finding.Finding) string { return replicationCauseID },
 	Explain:      explainNoFollowerInSync,
 	Remedies:     []Proposer{alwaysPropose(fixNoFollowerInSync())},
 }
 
 func findNoFollowerInSync(pass *checkPass) {
-	if pass.replication().nobodyInSync {
+	if pass.replication().failedEverywhere {
 		pass.reportf(finding.Finding{Brokers: pass.view.Live()}, "no broker is in sync with any other")
 	}
 }
@@ -65,8 +65,8 @@ var brokerInNoISRRule = Rule{
 func findBrokerInNoISR(pass *checkPass) {
 	for _, id := range pass.view.Live() {
 		replication := pass.replication()
-		replicasBehind := replication.behind[id]
-		sharesAnISR := replication.synced[id]
+		replicasBehind := replication.unexplainedLags[id]
+		sharesAnISR := replication.sharesISR[id]
 		if replicasBehind == 0 || sharesAnISR {
 			continue
 		}
@@ -84,7 +84,7 @@ func findBrokerInNoISR(pass *checkPass) {
 			Headline: headline,
 			Text:     headline + "; " + details,
 			// Blame a cluster-wide replication failure if there is one, or else the stall, if any.
-			Because: cmp.Or(replication.root(), stall.root()),
+			Because: cmp.Or(replication.rootCauseID(), stall.rootCauseID()),
 		})
 	}
 }
@@ -108,13 +108,13 @@ func fixBrokerInNoISR(rp *remedyPlanner, f *finding.Finding) []Plan {
 		return remedies
 	}
 	if rp.isStarting(id) {
-		return append(remedies, waitFor(id))
+		return append(remedies, awaitSyncUnsimulated(id))
 	}
 
 	// Suggest examining the leader, waiting, and finally a restart.
-	await := waitFor(id)
+	await := awaitSyncUnsimulated(id)
 	if len(lagging) > 0 {
 		await = rp.awaitFollowers(lagging[0], id)
 	}
-	return slices.Concat(remedies, rp.examineLeaderOfFollower(id), []Plan{await, rp.restartStalled(id)})
+	return slices.Concat(remedies, rp.examineLeaderOfFollower(id), []Plan{await, rp.restartLaggard(id)})
 }

@@ -27,16 +27,16 @@ var brokerZnodeUnparsableRule = Rule{
 	Summary:      "%d registrations cannot be read",
 	Needs:        state.Znodes,
 	CheckCluster: findBrokerZnodeUnparsable,
-	RootCauseID:  brokerAsRoot,
-	DatedBy:      sinceItsZnode,
+	RootCauseID:  downBrokerAsRootCause,
+	DatedBy:      datedByZnode,
 	Explain:      explainBrokerZnodeUnparsable,
 	Remedies: []Proposer{perFinding(func(rp *remedyPlanner, f *finding.Finding) []Plan {
-		return []Plan{correctRegistration(*f.Broker), rp.remove(f.Path)}
+		return []Plan{repairRegistration(*f.Broker), rp.deleteZnodes(f.Path)}
 	})},
 }
 
 func findBrokerZnodeUnparsable(pass *checkPass) {
-	for _, znodeErr := range pass.unparsable(znode.BrokerKind) {
+	for _, znodeErr := range pass.unparsableZnodesOf(znode.BrokerKind) {
 		id := znode.ParsePath(znodeErr.Path).Broker
 		pass.reportf(finding.Finding{Path: znodeErr.Path, Broker: &id},
 			"broker %d's registration cannot be read; the broker is registered and may be running", id)
@@ -55,7 +55,7 @@ var brokerIDNotIntegerRule = Rule{
 	Summary:      "%d registrations have no broker id",
 	Needs:        state.Znodes,
 	CheckCluster: findBrokerIDNotInteger,
-	DatedBy:      sinceItsZnode,
+	DatedBy:      datedByZnode,
 	Remedies:     []Proposer{removeItsZnode},
 }
 
@@ -74,9 +74,9 @@ var brokerZnodePersistentRule = Rule{
 	Summary:      "%d registrations are not tied to a session",
 	Needs:        state.Znodes,
 	CheckCluster: findBrokerZnodePersistent,
-	DatedBy:      sinceItsZnode,
+	DatedBy:      datedByZnode,
 	Remedies: []Proposer{onePlanPerFinding(func(rp *remedyPlanner, f *finding.Finding) Plan {
-		return sequence(stop(*f.Broker), rp.remove(f.Path), start(*f.Broker))
+		return sequence(stop(*f.Broker), rp.deleteZnodes(f.Path), start(*f.Broker))
 	})},
 }
 

@@ -12,7 +12,7 @@ import (
 // This file has the rules for znodes that keep the controller from working, or keep a broker from
 // becoming the controller: /controller, /controller_epoch, and those that a controller reads or watches.
 //
-// Most of these problems exclude each other. controllerTrouble picks the one kind that best describes
+// Most of these problems exclude each other. controllerProblem picks the one kind that best describes
 // the controller's state, and the check for that kind only has to word the finding.
 
 var controllerZnodePersistentRule = Rule{
@@ -21,13 +21,13 @@ var controllerZnodePersistentRule = Rule{
 	Description:  "`/controller` is not tied to a session and never expires, so no broker can become the controller",
 	Needs:        state.Znodes,
 	CheckCluster: findControllerZnodePersistent,
-	DatedBy:      sinceItsZnode,
-	Explain:      showControllerZnode,
+	DatedBy:      datedByZnode,
+	Explain:      markBlockingAndCiteController,
 	Remedies:     []Proposer{removeItsZnode},
 }
 
 func findControllerZnodePersistent(pass *checkPass) {
-	if pass.controllerTrouble() == ControllerZnodePersistent {
+	if pass.controllerProblem() == ControllerZnodePersistent {
 		pass.reportf(aboutZnode(znode.ControllerPath),
 			"there is no controller, and a stale /controller is preventing the election of a new one")
 	}
@@ -39,13 +39,13 @@ var controllerZnodeUnparsableRule = Rule{
 	Description:  "`/controller` doesn't name a broker",
 	Needs:        state.Znodes,
 	CheckCluster: findControllerZnodeUnparsable,
-	DatedBy:      sinceItsZnode,
-	Explain:      showControllerZnode,
+	DatedBy:      datedByZnode,
+	Explain:      markBlockingAndCiteController,
 	Remedies:     []Proposer{removeItsZnode},
 }
 
 func findControllerZnodeUnparsable(pass *checkPass) {
-	if pass.controllerTrouble() == ControllerZnodeUnparsable {
+	if pass.controllerProblem() == ControllerZnodeUnparsable {
 		pass.reportf(aboutZnode(znode.ControllerPath), "/controller cannot be read, so the controller is unknown")
 	}
 }
@@ -57,7 +57,7 @@ var controllerZnodeEditedRule = Rule{
 		"(a warning if the source does not show who owns the znode, or if the id was changed back)",
 	Needs:        state.Znodes | state.LiveBrokers | state.ControllerID,
 	CheckCluster: findControllerZnodeEdited,
-	RootCauseID:  kindAndBrokerAsRoot,
+	RootCauseID:  brokerProblemAsRootCause,
 	DatedBy:      func(*knownCluster, *finding.Finding) []string { return []string{znode.ControllerPath} },
 	Explain:      explainControllerZnodeEdited,
 	Remedies:     []Proposer{moveControllerElsewhere},
@@ -67,7 +67,7 @@ var controllerZnodeEditedRule = Rule{
 // findControllerZnodeEdited reports a manual write to /controller. Writing another ID makes the
 // controller resign, and no broker takes over until the znode is deleted.
 func findControllerZnodeEdited(pass *checkPass) {
-	if pass.controllerTrouble() != ControllerZnodeEdited {
+	if pass.controllerProblem() != ControllerZnodeEdited {
 		return
 	}
 
@@ -100,19 +100,19 @@ var kraftControllerRule = Rule{
 		"(info while it keeps ZooKeeper up to date)",
 	Needs:        state.Znodes,
 	CheckCluster: findKRaftController,
-	DatedBy:      sinceItsZnode,
+	DatedBy:      datedByZnode,
 	Explain:      explainKRaftController,
-	Remedies:     []Proposer{alwaysPropose(seeMigration())},
+	Remedies:     []Proposer{alwaysPropose(referToMigrateStatus())},
 }
 
 func findKRaftController(pass *checkPass) {
-	if pass.controllerTrouble() != KRaftController {
+	if pass.controllerProblem() != KRaftController {
 		return
 	}
 
 	id := pass.controllerStatus().ID
 	f := aboutZnode(znode.ControllerPath)
-	if pass.dualWrite() {
+	if pass.inDualWriteMode() {
 		f.Severity = finding.SeverityInfo
 		f.Text = fmt.Sprintf("a migration to KRaft is under way: "+
 			"KRaft controller %d is in charge and is keeping ZooKeeper up to date", id)
@@ -123,7 +123,7 @@ func findKRaftController(pass *checkPass) {
 }
 
 func explainKRaftController(e *explanationBuilder, _ *finding.Finding, cause *finding.Cause) {
-	cause.Blocking = !e.dualWrite()
+	cause.Blocking = !e.inDualWriteMode()
 	cause.Evidence = []finding.Evidence{e.controllerEvidence()}
 }
 
@@ -133,13 +133,13 @@ var controllerEpochUnparsableRule = Rule{
 	Description:  "no broker can become the controller, because `/controller_epoch` can't be read",
 	Needs:        state.Znodes,
 	CheckCluster: findControllerEpochUnparsable,
-	DatedBy:      sinceItsZnode,
+	DatedBy:      datedByZnode,
 	Explain:      markBlocking,
-	Remedies:     []Proposer{raiseToHighestEpoch},
+	Remedies:     []Proposer{proposeRaisingEpoch},
 }
 
 func findControllerEpochUnparsable(pass *checkPass) {
-	if pass.controllerTrouble() == ControllerEpochUnparsable {
+	if pass.controllerProblem() == ControllerEpochUnparsable {
 		pass.reportf(aboutZnode(znode.ControllerEpochPath),
 			"no broker can become the controller, because /controller_epoch cannot be read")
 	}
@@ -152,7 +152,7 @@ var controllerEpochMissingRule = Rule{
 	Needs:        state.Znodes,
 	CheckCluster: findControllerEpochMissing,
 	Explain:      explainControllerEpochMissing,
-	Remedies:     []Proposer{raiseToHighestEpoch},
+	Remedies:     []Proposer{proposeRaisingEpoch},
 }
 
 func findControllerEpochMissing(pass *checkPass) {
@@ -174,19 +174,19 @@ var controllerWatchLostRule = Rule{
 	Description:  "the controller is missing some changes because a znode it watches was deleted and recreated",
 	Needs:        state.Znodes,
 	CheckCluster: findControllerWatchLost,
-	DatedBy:      sinceItsZnode,
+	DatedBy:      datedByZnode,
 	Explain:      explainControllerWatchLost,
 	Remedies:     []Proposer{moveControllerElsewhere},
 	IsFixed:      controllerProblemGone,
 }
 
 func findControllerWatchLost(pass *checkPass) {
-	if pass.controllerTrouble() != ControllerWatchLost {
+	if pass.controllerProblem() != ControllerWatchLost {
 		return
 	}
 
 	path := pass.znodes.LostWatch()
-	missedChanges := missedWithout[path] // such as "new topics"
+	missedChanges := missedWithoutWatch[path] // such as "new topics"
 	pass.reportf(aboutZnode(path), "the controller, broker %d, won't notice %s because %s was deleted and recreated",
 		pass.controllerStatus().ID, missedChanges, path)
 }
@@ -210,7 +210,7 @@ var controllerCannotStartRule = Rule{
 	Needs:             state.Znodes | state.ZooKeeperMode,
 	CheckCluster:      findControllerCannotStart,
 	Explain:           explainControllerCannotStart,
-	Remedies:          []Proposer{perFinding((*remedyPlanner).unblock), correctBlockers},
+	Remedies:          []Proposer{perFinding((*remedyPlanner).repairStartupBlocker), correctBlockers},
 }
 
 // findControllerCannotStart reports each znode on which a simulated controller failed to start, as in:
@@ -229,5 +229,5 @@ func explainControllerCannotStart(e *explanationBuilder, f *finding.Finding, cau
 	// The finding was made from one of these blockers, so the search can't fail.
 	blockers := e.facts.StartupBlockers
 	i := slices.IndexFunc(blockers, func(b state.ZnodeError) bool { return b.Path == f.Path })
-	*cause = e.blockerCause(&blockers[i])
+	*cause = e.startupBlockerCause(&blockers[i])
 }

@@ -28,7 +28,7 @@ var deleteTopicsNotWritableRule = Rule{
 //
 //	the brokers have no permission to write to /admin/delete_topics, so they cannot request a topic deletion
 func findDeleteTopicsNotWritable(pass *checkPass) {
-	problem, certain := pass.markerAccess()
+	problem, certain := pass.describeMarkerDenial()
 	if problem == "" {
 		return
 	}
@@ -49,5 +49,5 @@ func explainDeleteTopicsNotWritable(e *explanationBuilder, _ *finding.Finding, c
 
 // fixDeleteTopicsNotWritable proposes giving /admin/delete_topics the same ACL as /brokers/topics.
 func fixDeleteTopicsNotWritable(rp *remedyPlanner, _ *finding.Finding) Plan {
-	return rp.openMarkers()
+	return rp.repairDeleteTopicsACL()
 }

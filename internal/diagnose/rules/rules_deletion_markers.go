@@ -21,8 +21,8 @@ var deletionDisabledRule = Rule{
 	Description:  "a topic is marked for deletion but will be kept because `delete.topic.enable` is false",
 	Summary:      "%d topics marked for deletion will be kept: deletion is disabled",
 	CheckCluster: perPendingDeletion(findDeletionDisabled),
-	DatedBy:      sinceDeletionRequested,
-	CoveredBy:    causeWithKeyword(string(model.DeleteTopicDisabled)),
+	DatedBy:      datedByDeletionRequest,
+	CoveredBy:    causeKindIsOneOf(string(model.DeleteTopicDisabled)),
 	Remedies:     []Proposer{onePlanPerFinding((*remedyPlanner).enableDeletion)},
 }
 
@@ -72,11 +72,11 @@ var staleDeleteMarkerRule = Rule{
 	Summary:           "%d topic deletion requests were left behind",
 	SummaryInProgress: "%d topics are being deleted",
 	CheckCluster:      findStaleDeleteMarker,
-	PendingTask:       awaitsDeletion,
-	MayBeTornRead:     tornWithItsTopic, // drop it if the topic changed while being read
+	PendingTask:       pendingDeletionTask,
+	MayBeTornRead:     topicKeptChangingAndNoCause, // drop it if the topic changed while being read
 	Explain:           explainStaleDeleteMarker,
 	Remedies:          usualRemedies,
-	IsFixed:           znodeGone,
+	IsFixed:           fixedWhenZnodeGone,
 }
 
 func findStaleDeleteMarker(pass *checkPass) {
@@ -90,7 +90,7 @@ func findStaleDeleteMarker(pass *checkPass) {
 
 		// The remedy warns of remaining logs too, but it may be printed under another finding, without
 		// that warning.
-		if warning := pass.logsMayRemain(t.Name); warning != "" {
+		if warning := pass.remainingLogsWarning(t.Name); warning != "" {
 			appendDetails(f, "; the brokers may still have its logs")
 		}
 	}
@@ -138,5 +138,5 @@ func fixDeleteMarkerNotRemovable(rp *remedyPlanner, f *finding.Finding) Plan {
 	for _, child := range rp.indexedZnodes().byParent[f.Path] {
 		paths = append(paths, child.Path)
 	}
-	return rp.remove(paths...)
+	return rp.deleteZnodes(paths...)
 }

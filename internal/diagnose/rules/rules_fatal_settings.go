@@ -25,12 +25,12 @@ var settingStopsBrokersRule = Rule{
 	Summary:      "%d topics have a setting that keeps brokers from starting",
 	CheckTopic:   findSettingStopsBrokers,
 	CheckCluster: findOrphanedSettingStopsBrokers,
-	DatedBy:      sinceItsZnode,
-	Remedies:     []Proposer{onePlanPerFinding((*remedyPlanner).removeFatalSettings)},
+	DatedBy:      datedByZnode,
+	Remedies:     []Proposer{onePlanPerFinding((*remedyPlanner).repairFatalConfigs)},
 }
 
 func findSettingStopsBrokers(pass *checkPass, t *model.Topic) {
-	fatal := pass.fatalSettings(t.Name)
+	fatal := pass.fatalSettingsOf(t.Name)
 	if fatal.certainty != engine.Certainly {
 		return
 	}
@@ -61,16 +61,16 @@ var settingMayStopBrokersRule = Rule{
 	Summary:      "%d topics have a setting that may keep brokers from starting",
 	CheckTopic:   findSettingMayStopBrokers,
 	CheckCluster: findOrphanedSettingMayStopBrokers,
-	DatedBy:      sinceItsZnode,
+	DatedBy:      datedByZnode,
 }
 
 func findSettingMayStopBrokers(pass *checkPass, t *model.Topic) {
-	fatal := pass.fatalSettings(t.Name)
+	fatal := pass.fatalSettingsOf(t.Name)
 	if fatal.certainty != engine.Perhaps {
 		return
 	}
 
-	correction := pass.correctionOf(t.Name, fatal.names()) // such as "correct segment.ms in /config/topics/t"
+	correction := pass.describeConfigCorrection(t.Name, fatal.configNames()) // such as "correct segment.ms in /config/topics/t"
 	f := aboutZnode(znode.TopicConfigPath(t.Name))
 	f.Severity = pass.possiblyFatalSeverity()
 	f.Text = fmt.Sprintf("a setting on %s may keep brokers from starting: %s; if a broker fails on it, %s",
@@ -97,7 +97,7 @@ func findOrphanedSettingMayStopBrokers(pass *checkPass) {
 // possiblyFatalSeverity returns the severity of a setting that may be fatal. It is a warning if any
 // broker with replicas is down, because the setting may be why.
 func (pass *checkPass) possiblyFatalSeverity() finding.Severity {
-	anyBrokerDown := pass.firstDownBrokerAsCause(pass.view.Assigned()) != ""
+	anyBrokerDown := pass.firstDownBrokerCauseID(pass.view.Assigned()) != ""
 	if anyBrokerDown {
 		return finding.SeverityWarning
 	}
@@ -107,7 +107,7 @@ func (pass *checkPass) possiblyFatalSeverity() finding.Severity {
 // fatalOrphanedSettings returns the fatal settings in the config of a topic that doesn't exist.
 // Brokers read such configs only in Kafka 3.6 and later. Kafka: LogManager.updateTopicConfig.
 func (pass *checkPass) fatalOrphanedSettings(topic string) fatalSettings {
-	fatal := pass.fatalSettings(topic)
+	fatal := pass.fatalSettingsOf(topic)
 	releases := pass.releases()
 
 	switch {

@@ -43,7 +43,7 @@ var labFailureRule = Rule{
 	Description:   "dashboard only: you or a scenario have broken something in the lab",
 	CheckFrame:    findLabFailure,
 	RootCauseID:   labFailureCauseID,
-	FrameRemedies: repairLab,
+	FrameRemedies: undoLabFaults,
 }
 
 // findLabFailure reports each broker that was killed but is still registered, or has injected faults.
@@ -84,9 +84,9 @@ func (pass *checkPass) reportInjectedFaults(b *history.BrokerStatus) {
 // finding about a killed broker replaces its ListenerUnreachable finding, so it takes over that ID.
 func labFailureCauseID(f *finding.Finding) string {
 	if isKilledLabBroker(f) {
-		return rootOf(ListenerUnreachable, *f.Broker)
+		return brokerProblemCauseID(ListenerUnreachable, *f.Broker)
 	}
-	return kindAndBrokerAsRoot(f)
+	return brokerProblemAsRootCause(f)
 }
 
 // isKilledLabBroker reports whether f is about a lab broker that was killed but is still registered.
@@ -124,7 +124,7 @@ func mergeIntoLabFailures(list []finding.Finding) []finding.Finding {
 			continue
 		}
 		fault := faultByBroker[*f.Broker]
-		newCauseIDs[rootName(&f)] = rootName(fault)
+		newCauseIDs[causeIDOf(&f)] = causeIDOf(fault)
 		if f.Severity == finding.SeverityError {
 			fault.Severity = finding.SeverityError
 		}

@@ -37,7 +37,7 @@ func findPreferredReplicasUneven(pass *checkPass) {
 	pass.report(finding.Finding{
 		Headline: "the preferred replicas are unevenly spread",
 		Text: fmt.Sprintf("the preferred replicas are unevenly spread: %s; %s",
-			pass.skewText(), unevenPreferredReplicasHint(pass.view)),
+			pass.describeSkew(), unevenPreferredReplicasHint(pass.view)),
 	})
 }
 

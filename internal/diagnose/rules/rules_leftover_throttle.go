@@ -61,7 +61,7 @@ func (pass *checkPass) awaitsRestOfBatch(t *model.Topic) bool {
 		}
 	}
 
-	throttledAt := pass.configuredAt(t.Name) // in Unix milliseconds
+	throttledAt := pass.topicConfigWrittenAt(t.Name) // in Unix milliseconds
 	if throttledAt <= 0 {
 		return false // the time is unknown
 	}
@@ -69,7 +69,7 @@ func (pass *checkPass) awaitsRestOfBatch(t *model.Topic) bool {
 	// Search the sorted times at which the running reassignments were throttled for one in the window.
 	earliest := throttledAt - sameBatchWindow.Milliseconds()
 	latest := throttledAt + sameBatchWindow.Milliseconds()
-	times := pass.runningThrottles()
+	times := pass.throttleWriteTimes()
 	i, _ := slices.BinarySearch(times, earliest)
 	return i < len(times) && times[i] <= latest
 }
@@ -84,8 +84,8 @@ func leftoverThrottleCauseID(f *finding.Finding) string {
 	if f.InProgress {
 		return ""
 	}
-	return throttleRoot(f.Topic)
+	return topicThrottleCauseID(f.Topic)
 }
 
-// throttleRoot returns the ID of a topic's replication throttle, for use in Finding.Because.
-func throttleRoot(topic string) string { return "throttle:" + topic }
+// topicThrottleCauseID returns the ID of a topic's replication throttle, for use in Finding.Because.
+func topicThrottleCauseID(topic string) string { return "throttle:" + topic }

@@ -16,8 +16,8 @@ var protocolUnsupportedRule = Rule{
 	Needs:    state.Znodes | state.LiveBrokers,
 	Description: "from the brokers: a broker's release is older than the `inter.broker.protocol.version` " +
 		"on other brokers, so it may not understand their requests",
-	CheckCluster: perAnswer(findProtocolUnsupported),
-	RootCauseID:  kindAndBrokerAsRoot,
+	CheckCluster: perBrokerAnswer(findProtocolUnsupported),
+	RootCauseID:  brokerProblemAsRootCause,
 	Remedies:     []Proposer{perFinding(fixProtocolUnsupported)},
 }
 
@@ -25,12 +25,12 @@ var protocolUnsupportedRule = Rule{
 //
 //	broker 1's release (...) is too old for inter.broker.protocol.version=3.6 on broker 2
 func findProtocolUnsupported(pass *checkPass, id int32, _ *state.BrokerAnswer) {
-	if len(pass.tooNewFor(id)) == 0 {
+	if len(pass.brokersTooNewFor(id)) == 0 {
 		return
 	}
 
 	f := aboutBroker(id)
-	f.Text = pass.protocolText(id)
+	f.Text = pass.describeProtocolMismatch(id)
 	pass.report(f)
 }
 

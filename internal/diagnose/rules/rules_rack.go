@@ -22,7 +22,7 @@ var rackNotRedundantRule = Rule{
 		"a better spread would prevent this",
 	Summary:        "%d partitions have too many replicas in one rack",
 	CheckPartition: findRackNotRedundant,
-	Explain:        explainByPartition(explainRackNotRedundant),
+	Explain:        withFindingPartition(explainRackNotRedundant),
 	Remedies:       []Proposer{onePlanPerFinding(fixRackNotRedundant)},
 }
 

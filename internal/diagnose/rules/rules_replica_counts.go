@@ -67,7 +67,7 @@ func replicaCountsOf(t *model.Topic) replicaCounts {
 }
 
 // mostCommon returns the most common number of replicas, choosing the higher number in a tie.
-// A plan to drop a replica must use this rather than knownCluster.usualReplicas, which is only a
+// A plan to drop a replica must use this rather than knownCluster.usualReplicaCounts, which is only a
 // lower bound.
 func (c replicaCounts) mostCommon() int {
 	var usual, largestGroup int
@@ -114,5 +114,5 @@ var replicaCountsDifferRule = Rule{
 	Description: "a topic's partitions have different numbers of replicas",
 	Summary:     "%d topics have partitions with different numbers of replicas",
 	CheckTopic:  findReplicaCountsDiffer,
-	Remedies:    []Proposer{perFinding((*remedyPlanner).evenReplicaCounts)},
+	Remedies:    []Proposer{perFinding((*remedyPlanner).equalizeReplicaCounts)},
 }

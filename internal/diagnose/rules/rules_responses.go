@@ -12,9 +12,9 @@ import (
 // Besides reading ZooKeeper, kstate queries the brokers and keeps each one's responses in a
 // state.BrokerAnswer. This file has helpers for the rules that check and cite those answers.
 
-// perAnswer returns a Rule.CheckCluster function that calls check with each broker's answer. It
+// perBrokerAnswer returns a Rule.CheckCluster function that calls check with each broker's answer. It
 // skips the brokers that have stopped or restarted since they were queried.
-func perAnswer(check func(pass *checkPass, id int32, answer *state.BrokerAnswer)) func(*checkPass) {
+func perBrokerAnswer(check func(pass *checkPass, id int32, answer *state.BrokerAnswer)) func(*checkPass) {
 	return func(pass *checkPass) {
 		for _, id := range pass.answers().IDs() {
 			if answer := pass.answer(id); answer != nil {
@@ -24,8 +24,8 @@ func perAnswer(check func(pass *checkPass, id int32, answer *state.BrokerAnswer)
 	}
 }
 
-// ofListener returns a finding, still without text, about the listener on which kstate queried broker id.
-func ofListener(id int32, answer *state.BrokerAnswer) finding.Finding {
+// aboutQueriedListener returns a finding, still without text, about the listener on which kstate queried broker id.
+func aboutQueriedListener(id int32, answer *state.BrokerAnswer) finding.Finding {
 	reported := &finding.Reported{Listener: answer.Listener, Address: answer.Address}
 	return finding.Finding{Broker: &id, Reported: reported}
 }
@@ -35,10 +35,10 @@ func brokerSays(broker int32, format string, args ...any) finding.Evidence {
 	return finding.Evidence{Broker: &broker, Says: fmt.Sprintf(format, args...)}
 }
 
-// describeReported describes a broker's metadata for one partition, leaving out what is unknown:
+// describeReportedPartition describes a broker's metadata for one partition, leaving out what is unknown:
 //
 //	orders-0 has leader 1, leader epoch 7, ISR 1,2, replicas 1,2,3
-func describeReported(reported *state.ReportedPartition) string {
+func describeReportedPartition(reported *state.ReportedPartition) string {
 	tp := reported.TopicPartition()
 	if reported.Missing {
 		return fmt.Sprintf("it does not know about %s", tp)
@@ -55,8 +55,8 @@ func describeReported(reported *state.ReportedPartition) string {
 	return fmt.Sprintf("%s has %s", tp, strings.Join(fields, ", "))
 }
 
-// stoppedText returns the message for a broker that is still registered but seems to have died.
-func stoppedText(id int32) string {
+// brokerStoppedRespondingText returns the message for a broker that is still registered but seems to have died.
+func brokerStoppedRespondingText(id int32) string {
 	return fmt.Sprintf("broker %d has stopped responding and is probably dead", id)
 }
 

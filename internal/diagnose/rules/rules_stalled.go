@@ -37,7 +37,7 @@ func stalledFollowerRule(kind Kind, description string) Rule {
 		Needs:          state.Znodes | state.LiveBrokers | state.States,
 		Description:    description,
 		CheckCluster:   func(pass *checkPass) { findStalledFollowers(pass, kind) },
-		RootCauseID:    func(f *finding.Finding) string { return stallRoot(kind, f.Brokers) },
+		RootCauseID:    func(f *finding.Finding) string { return stallCauseID(kind, f.Brokers) },
 		Explain:        explainStalledFollower,
 		Remedies:       []Proposer{perFinding(fixStalledFollower)},
 		CannotSimulate: true,
@@ -78,5 +78,5 @@ func fixStalledFollower(rp *remedyPlanner, f *finding.Finding) []Plan {
 
 // stallReportedBy returns the stall from which findStalledFollowers made f.
 func (c *knownCluster) stallReportedBy(f *finding.Finding) *replicationStall {
-	return c.stalls().byRoot[rootName(f)]
+	return c.stalls().byCauseID[causeIDOf(f)]
 }

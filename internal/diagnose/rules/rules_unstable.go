@@ -40,17 +40,17 @@ func (pass *checkPass) mayBeTorn(f *finding.Finding) bool {
 // The functions below are the usual choices for Rule.MayBeTornRead. The last two trust a finding that
 // has a known root cause, which is in Finding.Because.
 
-// tornWithItsPartition reports whether the znodes of f's partition kept changing while they were read.
-func tornWithItsPartition(c *knownCluster, f *finding.Finding) bool {
+// partitionKeptChanging reports whether the znodes of f's partition kept changing while they were read.
+func partitionKeptChanging(c *knownCluster, f *finding.Finding) bool {
 	return c.znodes.UnstablePaths().Partition(partitionOf(f))
 }
 
-// tornUnlessExplained reports whether f has no known cause and its partition's znodes kept changing.
-func tornUnlessExplained(c *knownCluster, f *finding.Finding) bool {
-	return f.Because == "" && tornWithItsPartition(c, f)
+// partitionKeptChangingAndNoCause reports whether f has no known cause and its partition's znodes kept changing.
+func partitionKeptChangingAndNoCause(c *knownCluster, f *finding.Finding) bool {
+	return f.Because == "" && partitionKeptChanging(c, f)
 }
 
-// tornWithItsTopic reports whether f has no known cause and its topic's znodes kept changing.
-func tornWithItsTopic(c *knownCluster, f *finding.Finding) bool {
+// topicKeptChangingAndNoCause reports whether f has no known cause and its topic's znodes kept changing.
+func topicKeptChangingAndNoCause(c *knownCluster, f *finding.Finding) bool {
 	return f.Because == "" && c.znodes.UnstablePaths().Topic(f.About().Topic)
 }

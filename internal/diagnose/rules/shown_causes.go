@@ -13,9 +13,9 @@ import (
 // remedies of the findings that underlie it. For example, the cause "its only in-sync replica is down"
 // shows the remedies of that broker's finding.
 
-// ShowRemedies adds remedies to each cause in e. It takes them from the findings that underlie the
+// AddRemediesToCauses adds remedies to each cause in e. It takes them from the findings that underlie the
 // cause, searching both e.Problems and related.
-func ShowRemedies(e *finding.Explanation, related []finding.Finding) {
+func AddRemediesToCauses(e *finding.Explanation, related []finding.Finding) {
 	if len(e.Causes) == 0 {
 		return
 	}

@@ -27,8 +27,8 @@ type choice struct {
 	justAbove bool
 }
 
-// chooseAll returns a choice for each paragraph, in the same order.
-func chooseAll(paragraphs []*paragraph) []choice {
+// chooseReportRemedies returns a choice for each paragraph, in the same order.
+func chooseReportRemedies(paragraphs []*paragraph) []choice {
 	choices := make([]choice, 0, len(paragraphs))
 	retirementShown := false
 	for _, p := range paragraphs {
@@ -82,7 +82,7 @@ func hasHarmlessFix(f *finding.Finding) bool {
 	isRoutine := best.Kind == ElectPreferred || best.Kind == BalanceLeaders || best.Kind == StartBroker
 	isUseful := f.Remedies.Fixes() != nil || isRoutine
 
-	isHarmless := isFullRemedy(best) && best.Worst() <= finding.Harmless
+	isHarmless := isSafeRemedy(best) && best.Worst() <= finding.Harmless
 	return isUseful && isHarmless
 }
 
@@ -95,7 +95,7 @@ func (p *paragraph) withoutRiskyEffects(findings []*finding.Finding) []*finding.
 	}
 	return slices.DeleteFunc(slices.Clone(findings), func(f *finding.Finding) bool {
 		best := &f.Remedies[0]
-		isRisky := !isFullRemedy(best) || !best.Simulated
+		isRisky := !isSafeRemedy(best) || !best.Simulated
 		return f != p.cause && isRisky
 	})
 }

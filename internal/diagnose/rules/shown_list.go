@@ -13,11 +13,11 @@ import (
 // first, in the same order. The rest follow from least to most harmful. The result is never nil.
 func AllRemedies(list []finding.Finding) []finding.Remedy {
 	// Group the findings as the report does, into one paragraph for each root cause.
-	report := asOneOutage(paragraphs(list))
+	report := mergeDeadBrokers(paragraphs(list))
 	report = slices.DeleteFunc(report, func(p *paragraph) bool { return p.severity == finding.SeverityInfo })
 
 	var printed []finding.Remedy
-	for _, chosen := range chooseAll(report) {
+	for _, chosen := range chooseReportRemedies(report) {
 		printed = append(printed, chosen.needed...)
 		printed = append(printed, chosen.alternatives...)
 	}

@@ -11,10 +11,10 @@ import (
 // A paused controller looks stuck but isn't. This file blames the pause for the findings that are only
 // waiting for the controller to continue, and removes their remedies.
 
-// BlamePause makes the pause the first cause in e, if any of findings is waiting for the paused controller.
+// AddPauseCause makes the pause the first cause in e, if any of findings is waiting for the paused controller.
 // These are the findings that e is based on, worst first and with their remedies. The pause itself
-// is looked up in dashboardFindings. BlamePause returns findings as BehindPause updates them.
-func BlamePause(e *finding.Explanation, findings, dashboardFindings []finding.Finding) []finding.Finding {
+// is looked up in dashboardFindings. AddPauseCause returns findings as AttributeToPause updates them.
+func AddPauseCause(e *finding.Explanation, findings, dashboardFindings []finding.Finding) []finding.Finding {
 	pause := First(dashboardFindings, ControllerPaused)
 	if pause == nil || pause.Remedies == nil {
 		return findings
@@ -31,7 +31,7 @@ func BlamePause(e *finding.Explanation, findings, dashboardFindings []finding.Fi
 	if !anyWaitsForPausedController(withPause) {
 		return findings
 	}
-	findings = BehindPause(withPause)
+	findings = AttributeToPause(withPause)
 
 	// The explanation's answer is about its worst problem, which is the first finding.
 	causesWorstProblem := len(e.Problems) > 0 && findings[0].Because == string(ControllerPaused)
@@ -48,9 +48,9 @@ func BlamePause(e *finding.Explanation, findings, dashboardFindings []finding.Fi
 	return findings
 }
 
-// BehindPause returns the findings, with those that are waiting for a paused controller marked as effects
+// AttributeToPause returns the findings, with those that are waiting for a paused controller marked as effects
 // of the ControllerPaused finding. If none are waiting, it drops the ControllerPaused finding instead.
-func BehindPause(findings []finding.Finding) []finding.Finding {
+func AttributeToPause(findings []finding.Finding) []finding.Finding {
 	if First(findings, ControllerPaused) == nil {
 		return findings
 	}
@@ -114,7 +114,7 @@ func waitsForPausedController(f *finding.Finding) bool {
 }
 
 func onlyMovesController(r finding.Remedy) bool {
-	return r.Kind == MoveController || r.Kind == InOrder(AbandonRequest, MoveController)
+	return r.Kind == MoveController || r.Kind == JoinRemedyKinds(AbandonRequest, MoveController)
 }
 
 // markEffectsOfPause makes the pause the cause of the findings that are waiting for the controller, and

@@ -15,7 +15,7 @@ func makesRedundant(r, other *finding.Remedy) bool {
 	switch {
 	case r.ID() == other.ID():
 		return true
-	case isFullRemedy(r) && extendsRemedy(r, other): // r begins with all of other's steps
+	case isSafeRemedy(r) && extendsRemedy(r, other): // r begins with all of other's steps
 		return true
 	case remedyOnlySavesLogs(other):
 		return hasActionsOf(r, other)
@@ -29,9 +29,9 @@ func makesRedundant(r, other *finding.Remedy) bool {
 	}
 }
 
-// isFullRemedy reports whether r fixes a problem without losing records. It must not be a retreat
+// isSafeRemedy reports whether r fixes a problem without losing records. It must not be a retreat
 // either, which lowers durability or undoes the operator's work.
-func isFullRemedy(r *finding.Remedy) bool { return r.Worst() < finding.LosesRecords && !r.Retreat }
+func isSafeRemedy(r *finding.Remedy) bool { return r.Worst() < finding.LosesRecords && !r.Retreat }
 
 // remedyOnlySavesLogs reports whether r does nothing but back up a broker's logs.
 func remedyOnlySavesLogs(r *finding.Remedy) bool {

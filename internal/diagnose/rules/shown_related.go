@@ -12,9 +12,9 @@ import (
 // remedies for a cause often belong to a finding about another subject: an offline partition is fixed by
 // starting its dead broker. This file finds those findings.
 
-// Related returns the findings that underlie e's causes but concern a different subject. It searches the
+// RelatedFindings returns the findings that underlie e's causes but concern a different subject. It searches the
 // cluster's findings and dashboardOnly, which holds those from DashboardFindings.
-func (c *Checker) Related(e *finding.Explanation, dashboardOnly []finding.Finding) []finding.Finding {
+func (c *Checker) RelatedFindings(e *finding.Explanation, dashboardOnly []finding.Finding) []finding.Finding {
 	var related []finding.Finding
 	for _, f := range Join(c.clusterFindings(), dashboardOnly) {
 		if !isAbout(&f, e.Subject) && underliesAnyCause(&f, e.Causes) {
@@ -53,11 +53,11 @@ func underliesAnyCause(f *finding.Finding, causes []finding.Cause) bool {
 // isBlockerOfCause reports whether f is about something that the cause is waiting for, such as a
 // broker that is down or has a failed log directory.
 func isBlockerOfCause(f *finding.Finding, cause *finding.Cause) bool {
-	if slices.Contains(cause.BlockedBy, rootName(f)) {
+	if slices.Contains(cause.BlockedBy, causeIDOf(f)) {
 		return true
 	}
 	// BlockedBy may name the broker instead of its failed log directory.
-	return f.Is(LogDirOffline) && slices.Contains(cause.BlockedBy, downBrokerRoot(*f.Broker))
+	return f.Is(LogDirOffline) && slices.Contains(cause.BlockedBy, downBrokerCauseID(*f.Broker))
 }
 
 // isSameProblemAsCause reports whether the cause has f's kind and, if f names a znode, cites that znode.

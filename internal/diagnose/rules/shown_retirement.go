@@ -11,13 +11,13 @@ import (
 // Retiring a broker means removing it for good after it has died. Most dead brokers do come back, so
 // this file shortens that remedy to one line unless the operator asks about the broker itself.
 
-// MentionRetirement removes the retirement remedies from e's causes. The first of these causes that is
+// ShortenRetirements removes the retirement remedies from e's causes. The first of these causes that is
 // waiting for a dead broker gets a one-line summary instead, after its other remedies. An explanation
 // of a broker is left unchanged.
 //
 // The fixes that JSON output lists for a cause are unaffected, because a retirement is never simulated
 // and so isn't one of them.
-func (rp *remedyPlanner) MentionRetirement(e *finding.Explanation) {
+func (rp *remedyPlanner) ShortenRetirements(e *finding.Explanation) {
 	if e.Subject.Kind == model.BrokerSubject {
 		return
 	}
@@ -56,7 +56,7 @@ func isRetirement(r finding.Remedy) bool { return r.Kind == RetireBroker }
 // downBrokerBlocking returns the first dead broker that the cause is waiting for.
 func (rp *remedyPlanner) downBrokerBlocking(cause *finding.Cause) (broker int32, ok bool) {
 	for _, id := range rp.downBrokers() {
-		if slices.Contains(cause.BlockedBy, downBrokerRoot(id)) {
+		if slices.Contains(cause.BlockedBy, downBrokerCauseID(id)) {
 			return id, true
 		}
 	}

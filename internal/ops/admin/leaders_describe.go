@@ -103,7 +103,7 @@ func (d *draft) warnOfFailingElections(elections []model.PreviewResult) int {
 	}
 	if len(failing) > 0 {
 		d.warn("no new leader can be elected right now for %s: %s",
-			text.Plural(len(failing), "partition"), rules.Examples(failing))
+			text.Plural(len(failing), "partition"), rules.ListPartitions(failing))
 	}
 	return len(failing)
 }

@@ -133,7 +133,7 @@ func AddProgress(moves []Move, s *state.Cluster) {
 		tp := model.TP(move.Topic, move.Partition)
 		if leadership := s.View().Leadership(tp); leadership != nil {
 			catchingUp := model.Without(move.Adding, leadership.ISR)
-			move.CopyProgress = diagnosis.Progress(tp, catchingUp)
+			move.CopyProgress = diagnosis.ReplicationProgress(tp, catchingUp)
 		}
 	}
 }

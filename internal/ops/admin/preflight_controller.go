@@ -32,7 +32,7 @@ func checkNewController(ctx context.Context, p *Plan, s decodedSnapshot) error {
 			p.refuseAndClear(workingControllerCheck, f.Text)
 			return nil
 		}
-		if slices.Contains(rules.HarmByNextController, f.Kind) {
+		if slices.Contains(rules.KindsWorsenedByFailover, f.Kind) {
 			damage = append(damage, f.Text)
 		}
 	}

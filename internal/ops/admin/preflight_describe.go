@@ -70,7 +70,7 @@ func describeErasedTopics(p *Plan, diff *whatif.Difference, before decodedSnapsh
 			p.Expect = append(p.Expect, command.Expectation{Text: describeLogDeletion(before.cluster, topic)})
 		}
 
-		consequence := rules.IfDeleted(topic) // "" except for Kafka's internal topics
+		consequence := rules.EffectOfDeletion(topic) // "" except for Kafka's internal topics
 		switch {
 		case consequence != "":
 			p.warnOf(lossOfRecords, "the deletion of %s will continue: %s", topic, consequence)

@@ -65,7 +65,7 @@ type existingThrottles struct {
 func findExistingThrottles(copies []znode.PartitionReassignment, s *state.Cluster) (found existingThrottles) {
 	checker := rules.OfCluster(s)
 	for _, move := range copies {
-		if limit := checker.Throttle(move.TopicPartition, move.Replicas); limit != "" {
+		if limit := checker.DescribeThrottle(move.TopicPartition, move.Replicas); limit != "" {
 			if len(found.partitions) == 0 {
 				found.firstLimit = limit
 			}

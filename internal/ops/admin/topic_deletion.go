@@ -52,7 +52,7 @@ func (d *draft) checkNotInternalTopic(topic string) {
 	if model.IsInternalTopic(topic) {
 		d.refuse("the topic is not internal",
 			"%s is one of Kafka's internal topics, which kstate won't delete. Without it, %s",
-			topic, rules.IfDeleted(topic))
+			topic, rules.EffectOfDeletion(topic))
 	}
 }
 

@@ -96,9 +96,9 @@ func (c *checker) checkControllerEpochZnode() {
 	}
 
 	_, kraftHasTakenOver := c.kraftControllerInZnode()
-	if !kraftHasTakenOver && rules.EpochAboveController(c.cluster) {
+	if !kraftHasTakenOver && rules.HasStateEpochAboveController(c.cluster) {
 		// This follows "/controller_epoch is too low for some partitions".
-		why := fmt.Sprintf("it is %d, and they have epoch %d", c.view.Epoch, rules.HighestEpoch(c.view))
+		why := fmt.Sprintf("it is %d, and they have epoch %d", c.view.Epoch, rules.HighestStateEpoch(c.view))
 		c.add("state-epoch-above-controller-epoch", znode.ControllerEpochPath).because(why)
 	}
 }

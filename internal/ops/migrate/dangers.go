@@ -79,7 +79,7 @@ func (b *statusBuilder) findDangers() {
 	if hasZooKeeperBrokers && b.failoverMayFinalize() {
 		b.addDanger(FlagMissing)
 	}
-	if !seemsFinalized && rules.EpochAboveController(b.Cluster) {
+	if !seemsFinalized && rules.HasStateEpochAboveController(b.Cluster) {
 		b.addDanger(EpochAbove)
 	}
 	if seemsFinalized && hasZooKeeperBrokers {

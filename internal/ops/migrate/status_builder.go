@@ -42,7 +42,7 @@ func buildStatus(seen Observation) *statusBuilder {
 		znodes: znodeFacts{
 			clusterID:         clusterIDIn(seen.Cluster),
 			controllerEpoch:   max(0, seen.Cluster.Controller().Epoch),
-			highestStateEpoch: rules.HighestEpoch(seen.Cluster.View()),
+			highestStateEpoch: rules.HighestStateEpoch(seen.Cluster.View()),
 		},
 		nodes: nodeFacts{brokersQueried: seen.Nodes != nil},
 	}

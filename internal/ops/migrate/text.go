@@ -43,7 +43,7 @@ func (r *Report) WriteText(w io.Writer, maxNames int) error {
 	}
 	printNotCheckedList(p, without(r.NotChecked, caveats))
 	if truncated {
-		rules.PrintNamesCut(p, maxNames)
+		rules.PrintTruncationNote(p, maxNames)
 	}
 	return p.Flush()
 }
@@ -157,7 +157,7 @@ func (f *Finding) isSimilarTo(other *Finding) bool {
 }
 
 // sharesOneLine reports whether a group has too many findings to give each a line of its own.
-func sharesOneLine(group []Finding) bool { return len(group) > rules.FewLines }
+func sharesOneLine(group []Finding) bool { return len(group) > rules.ShortListLen }
 
 // blockOf lays out a group of findings, followed by their common effect and fix.
 func blockOf(group []Finding, maxNames int) *rules.Block {
@@ -192,7 +192,7 @@ func describeFindingGroup(group []Finding, maxNames int) []string {
 	}
 
 	template := group[0].rule.textForMany // "Topics have no id: %s"
-	return []string{strings.Replace(template, "%s", rules.NameSubjects(subjects, maxNames), 1)}
+	return []string{strings.Replace(template, "%s", rules.ListSubjects(subjects, maxNames), 1)}
 }
 
 // printNotCheckedList prints the entries one below the other, with a label before the first.

@@ -30,14 +30,14 @@ import (
 
 // These kinds of remedies consist of two steps.
 var (
-	cancelDeletionThenStartBroker    = rules.InOrder(rules.CancelDeletion, rules.StartBroker)
-	disableUncleanThenStartBroker    = rules.InOrder(rules.DisableUnclean, rules.StartBroker)
-	startBrokerThenCancelMove        = rules.InOrder(rules.StartBroker, rules.CancelMove)
-	reorderThenElectUnclean          = rules.InOrder(rules.ReorderReplicas, rules.ElectUnclean)
-	electUncleanThenStartEmptyBroker = rules.InOrder(rules.ElectUnclean, rules.StartEmptyBroker)
-	moveControllerThenRestartBroker  = rules.InOrder(rules.MoveController, rules.RestartBroker)
-	moveControllerThenRecreateTopic  = rules.InOrder(rules.MoveController, rules.RecreateTopic)
-	removeLogsThenMoveController     = rules.InOrder(rules.RemoveLogs, rules.MoveController)
+	cancelDeletionThenStartBroker    = rules.JoinRemedyKinds(rules.CancelDeletion, rules.StartBroker)
+	disableUncleanThenStartBroker    = rules.JoinRemedyKinds(rules.DisableUnclean, rules.StartBroker)
+	startBrokerThenCancelMove        = rules.JoinRemedyKinds(rules.StartBroker, rules.CancelMove)
+	reorderThenElectUnclean          = rules.JoinRemedyKinds(rules.ReorderReplicas, rules.ElectUnclean)
+	electUncleanThenStartEmptyBroker = rules.JoinRemedyKinds(rules.ElectUnclean, rules.StartEmptyBroker)
+	moveControllerThenRestartBroker  = rules.JoinRemedyKinds(rules.MoveController, rules.RestartBroker)
+	moveControllerThenRecreateTopic  = rules.JoinRemedyKinds(rules.MoveController, rules.RecreateTopic)
+	removeLogsThenMoveController     = rules.JoinRemedyKinds(rules.RemoveLogs, rules.MoveController)
 )
 
 type remedyKinds = []finding.RemedyKind

@@ -22,7 +22,7 @@ import (
 
 // editingActions are the functions in package rules with which a remedy makes an edit.
 var editingActions = []string{
-	"write", "writeWithGaps", "rewrite", "remove", "removeItsZnode",
+	"writeZnode", "writeZnodeTemplate", "rewriteAssignment", "deleteZnodes", "removeItsZnode",
 	"alterConfig", "configure", "configureAll", "unconfigure",
 	"setACL", "raiseThrottle", "removeThrottle",
 }
@@ -33,7 +33,7 @@ var unstagedRepairs = map[string]string{
 	"allowUncleanOnce":           "only for Kafka before 2.4; see TestRealLostDiskRemedyBeforeKafka24",
 	"putBestFirst":               "only for Kafka before 2.4; see TestRealLostDiskRemedyBeforeKafka24",
 	"removeRateLimits":           "only during a migration, or for a \"*\" that another partition's reassignment uses",
-	"raiseFlag":                  "only LinkedIn's Kafka reads that znode",
+	"enableTopicDeletionFlag":    "only LinkedIn's Kafka reads that znode",
 	"disableUncleanWhereEnabled": "it only asks to check the brokers, and makes the same edit as disableUncleanOnAll",
 }
 
@@ -113,9 +113,9 @@ func isEditingAction(node ast.Node) bool {
 	return false
 }
 
-// kindOfRule returns "X" for a list element of the form {Kind: X, ...}, and "" for any other literal.
+// kindOfRule returns "X" for a literal of the form Rule{Kind: X, ...}, and "" for any other literal.
 func kindOfRule(literal *ast.CompositeLit) string {
-	if literal.Type != nil || len(literal.Elts) == 0 {
+	if literal.Type == nil || types.ExprString(literal.Type) != "Rule" || len(literal.Elts) == 0 {
 		return ""
 	}
 	if field, ok := literal.Elts[0].(*ast.KeyValueExpr); ok && types.ExprString(field.Key) == "Kind" {

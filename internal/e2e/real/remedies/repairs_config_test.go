@@ -45,7 +45,7 @@ var configRepairs = []repairCase{
 	},
 	{
 		name:       "broken-config",
-		proposedBy: []string{"ConfigUnparsable", "correctInvalidSettings"},
+		proposedBy: []string{"ConfigUnparsable", "repairUnparsableConfigs"},
 		run: func(r *repairer) {
 			const unquotedValue = `{"version":1,"config":{"retention.ms":-1}}`
 			original := r.overwriteZnode(znode.TopicConfigPath(r.topic), unquotedValue)
@@ -63,7 +63,7 @@ var configRepairs = []repairCase{
 	},
 	{
 		name:       "fatal-orphan-config",
-		proposedBy: []string{"removeFatalSettings"},
+		proposedBy: []string{"repairFatalConfigs"},
 		minVersion: "3.6",
 		run: func(r *repairer) {
 			r.Cluster.Put(znode.TopicConfigPath("gone"), `{"version":1,"config":{"retention.ms":"soon"}}`)

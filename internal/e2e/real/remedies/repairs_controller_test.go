@@ -98,7 +98,7 @@ var aclRepairs = []repairCase{
 	{
 		// The controller may not remove deletion markers.
 		name:       "locked-markers",
-		proposedBy: []string{"openMarkers"},
+		proposedBy: []string{"repairDeleteTopicsACL"},
 		run: func(r *repairer) {
 			r.putTopicZnode("doomed", "1")
 			makeReadOnlyForBrokers(r, znode.DeleteTopicsPath)

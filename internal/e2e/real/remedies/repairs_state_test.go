@@ -24,7 +24,7 @@ var stateRepairs = []repairCase{
 	{
 		// ZooKeeper says that broker 1 leads, but the brokers know that broker 3 does.
 		name:       "edited-state",
-		proposedBy: []string{"writeReported"},
+		proposedBy: []string{"writeReportedState"},
 		run: func(r *repairer) {
 			r.overwriteZnode(r.statePath(0), r.encodeState(model.LeaderAndIsr{Leader: 1, ISR: []int32{1}}))
 			r.applyRemedy("write the brokers' view of the leader and ISR")
