@@ -14,10 +14,12 @@ import (
 // A journalOpener returns a new reader, positioned at the start of the journal, each time it is called.
 type journalOpener func() (*journal.Reader, error)
 
-// newJournalSource returns the source for a kstate journal. Playback shows every record in the journal
-// and also reruns the recording on this release's controller engine. While the engine's steps match
-// the recorded ones, playback can add details that weren't recorded. The controller can also be forked
-// at any of those steps.
+// newJournalSource returns the source for a journal, which is kstate's own recording of a controller's
+// inputs and steps.
+//
+// Playback shows every record in the journal. If possible, it also reruns the inputs on this release's
+// controller engine. While the engine takes the recorded steps, playback can add details that weren't
+// recorded, and the user can start a simulation from a copy of the controller at any step.
 func newJournalSource(name string, open journalOpener) (*Source, error) {
 	in, err := open()
 	if err != nil {
@@ -25,9 +27,10 @@ func newJournalSource(name string, open journalOpener) (*Source, error) {
 	}
 	defer in.Close()
 
-	// A journal that no engine can rerun can still be shown as a trace.
+	// A journal can't be rerun if it lacks its beginning, or if kstate only observed the controller.
+	// Its records can still be shown.
 	mode := frame.ReplayMode
-	if _, err := debugger.NewReplay(in); err != nil {
+	if _, rerunErr := debugger.NewReplay(in); rerunErr != nil {
 		mode = frame.TraceMode
 	}
 
@@ -43,34 +46,39 @@ func playJournal(p *Player, open journalOpener) error {
 	}
 	defer in.Close()
 
-	c := newJournalController(p, in, open)
-	defer c.close()
-	p.cluster = c
+	controller := newJournalController(p, in, open)
+	defer controller.close()
+	p.cluster = controller
 
-	if !in.Complete() {
-		p.Doubt("missing", fmt.Sprintf("%s begins with record %d; what was before is not known", in.Paths()[0], in.Header.From))
+	if hasBeginning := in.Complete(); !hasBeginning {
+		warning := fmt.Sprintf("%s begins with record %d; what was before is not known", in.Paths()[0], in.Header.From)
+		p.Doubt("missing", warning)
 	}
 
 	for p.err == nil {
 		rec, err := in.Read()
 		if err != nil {
-			return endJournal(p, err)
+			return handleJournalEnd(p, err)
 		}
-		c.play(rec)
+		controller.play(rec)
 	}
 	return nil
 }
 
-// endJournal handles the error that ended reading. Damage is only a warning, because the records
+// handleJournalEnd handles the error that ended reading. Damage is only a warning, because the records
 // before it are still useful. Exceeding a size limit is an error.
-func endJournal(p *Player, readErr error) error {
-	switch {
-	case limit.Exceeded(readErr):
-		return readErr
-	case errors.Is(readErr, io.ErrUnexpectedEOF):
-		p.Doubt("torn", readErr.Error())
-	case readErr != io.EOF:
-		p.Doubt("damaged", readErr.Error())
+func handleJournalEnd(p *Player, readErr error) error {
+	if readErr == io.EOF {
+		return nil
 	}
+	if limit.Exceeded(readErr) {
+		return readErr
+	}
+
+	kind := "damaged"
+	if errors.Is(readErr, io.ErrUnexpectedEOF) {
+		kind = "torn" // The last record is incomplete.
+	}
+	p.Doubt(kind, readErr.Error())
 	return nil
 }

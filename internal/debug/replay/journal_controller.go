@@ -1,6 +1,7 @@
 package replay
 
 import (
+	"fmt"
 	"strings"
 
 	"kstate/internal/config"
@@ -21,22 +22,22 @@ import (
 //     as the engine takes the recorded steps.
 //   - Apply the recorded steps to a controllerMemory. That gives less detail, but needs no engine.
 //
-// The memory is kept up to date throughout, so that it can take over if the engine diverges.
+// The controllerMemory is kept up to date throughout, so that it can take over if the engine diverges.
 type journalController struct {
 	player       *Player
 	rerun        *engineRerun
 	recordNumber uint64 // of the journal record that is being played
 
-	// The reconstructed state.
-	leadershipTree                         // the znodes that the controller has read or written
+	// The controller's reconstructed state.
+	leadershipTree                         // provides tree, the znodes that the controller has read or written
 	memory         *controllerMemory       // its in-memory state
 	external       *debugger.ExternalState // its watches, timers and broker connections
 	queue          eventQueue
 	settings       []model.SettingValue
-	hasReadCluster bool // it has finished an event as the controller, so the tree is worth showing
-	paused         bool // the operator paused it before its next step
+	hasReadCluster bool // it has finished an event while active, so the tree is worth showing
+	paused         bool // the operator paused it in the debugger before its next step
 
-	// Later records refer to these steps by record number.
+	// Steps whose outcome is in a later record, by their record numbers.
 	awaitingResult   map[uint64]awaitedStep
 	awaitingResponse map[uint64]model.ControlRequest
 }
@@ -61,7 +62,7 @@ func (c *journalController) close() {
 
 // resetProcessState discards the state that a newly started controller process wouldn't have.
 func (c *journalController) resetProcessState() {
-	c.memory = newMemory()
+	c.memory = newControllerMemory()
 	c.external = debugger.NewExternalState()
 	c.hasReadCluster = false
 	c.awaitingResult = map[uint64]awaitedStep{}
@@ -82,19 +83,12 @@ func (c *journalController) play(rec *journal.Record) {
 		if reproduced == 0 {
 			c.playInputOrStep(history.Record{At: rec.At, EventSeq: c.memory.eventSeq(), Input: rec.Input})
 		}
-	case journal.Taken: // one step, or a run of state transitions
-		for i := reproduced; i < rec.Moves; i++ {
-			c.playInputOrStep(c.decodeStep(rec, i))
-		}
-		if rec.Settled { // The record includes the step's result.
-			c.applyResult(rec.N, rec.Result)
-		}
+	case journal.Taken:
+		c.playSteps(rec, reproduced)
 	case journal.Result:
 		c.applyResult(rec.Of, rec.Result)
 	case journal.Gap:
-		c.player.Doubt("missing", rec.Text)
-		c.hasReadCluster = false
-		c.memory.followedSinceElection = false
+		c.reportGap(rec)
 	case journal.Command:
 		c.applyCommand(rec.Text)
 	}
@@ -106,22 +100,29 @@ func (c *journalController) playOnEngine(rec *journal.Record) (reproduced int) {
 	if !c.rerun.accepts(rec) {
 		return 0
 	}
-	reproduced = c.rerun.feed(rec)
-	if c.rerun.inSync {
-		return reproduced
-	}
 
-	// The memory takes over. Its state can't be derived from the engine's, so make the history store
-	// it in full with the next record.
-	c.memory.expectedDigest = 0
-	if rec.Kind != journal.Gap { // A gap gets a warning of its own.
-		c.player.remark = c.rerun.failure.Why.Error() +
-			"; all records are shown, but from there L starts a new controller"
+	reproduced = c.rerun.feed(rec)
+	if !c.rerun.inSync {
+		c.switchToMemory(rec)
 	}
 	return reproduced
 }
 
-// startProcess handles the start of a controller process. Only an engine can tell its settings.
+// switchToMemory makes c.memory take over from the engine, which has diverged from the journal at rec.
+func (c *journalController) switchToMemory(rec *journal.Record) {
+	// The state in c.memory can't be derived from the engine's, so the history must store it in full
+	// with the next record. It does so whenever the state's digest is not the expected one.
+	c.memory.expectedDigest = 0
+
+	if rec.Kind == journal.Gap {
+		return // A gap gets a warning of its own.
+	}
+	// L is the dashboard's key for starting a simulation from the moment that is shown.
+	c.player.remark = fmt.Sprintf("%v; all records are shown, but from there L starts a new controller",
+		c.rerun.failure.Why)
+}
+
+// startProcess handles the start of a controller process. Its settings are known only if an engine runs.
 func (c *journalController) startProcess() {
 	c.resetProcessState()
 	if !c.rerun.inSync {
@@ -135,13 +136,38 @@ func (c *journalController) startProcess() {
 	c.memory.dropsGhosts = engine.Config().Fix.GhostStates
 }
 
+// playSteps plays the steps of rec that the engine hasn't reproduced. A record holds one step, or a
+// run of state transitions.
+func (c *journalController) playSteps(rec *journal.Record, reproduced int) {
+	stepCount := rec.Moves
+	for i := reproduced; i < stepCount; i++ {
+		c.playInputOrStep(c.decodeStep(rec, i))
+	}
+
+	if includesResult := rec.Settled; includesResult {
+		c.applyResult(rec.N, rec.Result)
+	}
+}
+
+// reportGap warns that records are missing, and marks the reconstructed state as incomplete.
+func (c *journalController) reportGap(gap *journal.Record) {
+	c.player.Doubt("missing", gap.Text)
+	c.hasReadCluster = false
+	c.memory.followedSinceElection = false
+}
+
 // applyCommand applies the effect of a debugger command that the operator gave during the recording.
+// A journal stores a command only as text, which begins with the name of its type in package command.
 func (c *journalController) applyCommand(text string) {
 	switch {
-	case strings.HasPrefix(text, "ResetLab"):
+	case strings.HasPrefix(text, "ResetLab"): // The simulated cluster was restarted from scratch.
 		c.tree = znodes.New()
-	case strings.HasPrefix(text, "StepBy") || strings.HasPrefix(text, "Continue"):
-		// The command resumed a pause if a step was pending. Without an engine, assume that one was.
-		c.paused = !c.rerun.inSync || c.rerun.replay.Engine.At() != nil
+	case strings.HasPrefix(text, "StepBy"), strings.HasPrefix(text, "Continue"):
+		// These commands end a pause if a step was pending. Without an engine, assume that one was.
+		c.paused = true
+		if c.rerun.inSync {
+			pendingStep := c.rerun.replay.Engine.At()
+			c.paused = pendingStep != nil
+		}
 	}
 }

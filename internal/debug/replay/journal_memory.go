@@ -8,23 +8,27 @@ import (
 )
 
 // A controllerMemory reconstructs a recorded controller's in-memory state from the controller's
-// inputs, its steps and their results. It makes no decisions of its own, so it works with journals
-// from any kstate release.
+// inputs (such as broker responses), its steps (such as state transitions) and their results. It makes
+// no decisions of its own, so it works with journals from any kstate release.
 //
 // This file applies inputs and steps. The results of ZooKeeper calls are applied in
 // journal_znodes.go, and journal_unrecorded.go infers what a journal leaves out.
 type controllerMemory struct {
-	*partialCluster
-	dropsGhosts bool // the controller clears leftover state for a new topic; see engine.Fixes.GhostStates
+	*partialCluster // the brokers, the topics, and who the controller is
+
+	// dropsGhosts is set if the controller, unlike Kafka's, discards the leftover state of a deleted
+	// topic when its name is reused. See engine.Fixes.GhostStates.
+	dropsGhosts bool
 
 	event        *model.QueuedEvent // the event being processed; nil between events
 	lastEventSeq uint64             // the sequence number of the last event that ended
 
-	// The controller's election.
-	candidate             model.ControllerStatus // the ID and epoch that it last tried to claim
-	candidateEpochVersion int32                  // the version of /controller_epoch if that succeeds
-	followedSinceElection bool                   // it is active, and no record since its election is missing
-	needsInitialStates    bool                   // its state machines haven't started yet
+	// The recorded controller's latest attempt to be elected.
+	candidate             model.ControllerStatus // the ID and epoch that it tried to claim
+	candidateEpochVersion int32                  // the version of /controller_epoch if the attempt succeeds
+
+	followedSinceElection bool // the controller is active, and no record since its election is missing
+	needsInitialStates    bool // the controller is active, but its state machines haven't started yet
 
 	// Inputs that take effect only when their events begin, oldest first.
 	queuedResponses []*model.Responded // to LeaderAndIsr requests
@@ -36,9 +40,11 @@ const unknownEpoch = -1
 
 var noController = model.ControllerStatus{Status: model.ControllerAbsent, ID: model.NoBroker, Epoch: unknownEpoch}
 
-func newMemory() *controllerMemory { return &controllerMemory{partialCluster: newPartialCluster()} }
+func newControllerMemory() *controllerMemory {
+	return &controllerMemory{partialCluster: newPartialCluster()}
+}
 
-// View implements debugger.Memory.
+// View returns an immutable copy of the state. It implements debugger.Memory.
 func (m *controllerMemory) View() *model.View { return m.Freeze() }
 
 // eventSeq returns the sequence number of the current event, or 0 between events.
@@ -58,19 +64,27 @@ func (m *controllerMemory) apply(p *Player, e Entry) bool {
 		m.needsInitialStates = false
 	}
 
-	// The event's number was guessed at its Begin. The guess is too low if events were dropped.
-	if m.event != nil && e.EventSeq != 0 && m.event.Seq != e.EventSeq {
+	// A journal lacks an event's number when the event begins, so the number was guessed. The guess
+	// is too low if events were dropped.
+	guessedWrong := m.event != nil && e.EventSeq != 0 && m.event.Seq != e.EventSeq
+	if guessedWrong {
 		m.event.Seq = e.EventSeq
 	}
 
-	if !m.playEntry(p, e) {
-		return false
+	inRange := m.playEntry(p, e) // forwards e, and applies it if it is a state transition
+	if inRange {
+		m.applyNonTransition(&e)
 	}
+	return inRange
+}
 
-	switch item := cmp.Or[any](e.Step, e.Input).(type) {
-	case *model.Started:
+// applyNonTransition applies an input, or a step other than a partition's or replica's state transition.
+func (m *controllerMemory) applyNonTransition(e *Entry) {
+	stepOrInput := cmp.Or[any](e.Step, e.Input)
+	switch item := stepOrInput.(type) {
+	case *model.Started: // The process has started.
 		m.controller = noController
-	case *model.Asked:
+	case *model.Asked: // A broker or client has sent a request.
 		if request, ok := item.Request.(*model.ControlledShutdown); ok {
 			m.queuedShutdowns = append(m.queuedShutdowns, request)
 		}
@@ -85,16 +99,15 @@ func (m *controllerMemory) apply(p *Player, e Entry) bool {
 	case *model.ZnodeSeen:
 		m.applyObservedZnode(item)
 	case *model.Mark:
-		m.applyDeletionMark(item)
+		m.updateDeletionSets(item)
 	case *model.Link:
-		m.applyBrokerLink(item)
+		m.addOrRemoveBroker(item)
 	case *model.Watch:
 		// Only the active controller watches the list of brokers.
 		if item.Child && item.Path == znode.BrokerIDsPath {
 			m.setActive(item.On)
 		}
 	}
-	return true
 }
 
 // setActive resets the in-memory state when the controller is elected (true) or resigns (false).
@@ -121,18 +134,19 @@ func (m *controllerMemory) becomeController() {
 // setController records that broker id is registered as the controller, or that there is no
 // controller if id is model.NoBroker.
 func (m *controllerMemory) setController(id int32) {
-	switch {
-	case m.controller.Self && id == m.controller.ID:
-		// The recorded controller has seen its own registration, and already knows its epoch.
-	case id == model.NoBroker:
+	if m.controller.Self && id == m.controller.ID {
+		return // The recorded controller has seen its own registration, and already knows its epoch.
+	}
+
+	if id == model.NoBroker {
 		m.controller = noController
-	default:
+	} else {
 		m.controller = model.ControllerStatus{Status: model.ControllerActive, ID: id, Epoch: unknownEpoch}
 	}
 }
 
-// applyBrokerLink adds or removes a broker when the controller opens or closes its channel to it.
-func (m *controllerMemory) applyBrokerLink(link *model.Link) {
+// addOrRemoveBroker applies the step in which the controller opens or closes its channel to a broker.
+func (m *controllerMemory) addOrRemoveBroker(link *model.Link) {
 	if link.Up {
 		m.PutBroker(link.Broker)
 		return
@@ -144,14 +158,15 @@ func (m *controllerMemory) applyBrokerLink(link *model.Link) {
 	m.ClearOfflineDirs(id)
 }
 
-// applyDeletionMark adds a topic to one of the sets that track deletions, or removes it from one.
-func (m *controllerMemory) applyDeletionMark(mark *model.Mark) {
+// updateDeletionSets adds a topic to one of the controller's sets that track deletions. If mark.On is
+// false, it removes the topic from the set.
+func (m *controllerMemory) updateDeletionSets(mark *model.Mark) {
 	switch mark.Set {
 	case model.ToBeDeleted:
 		if mark.On {
 			m.QueueTopicDeletion(mark.Topic)
 		} else {
-			m.RemoveTopic(mark.Topic)
+			m.RemoveTopic(mark.Topic) // The controller forgets the topic altogether.
 		}
 	case model.DeletionStarted:
 		m.BeginTopicDeletion(mark.Topic)

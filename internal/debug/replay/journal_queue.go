@@ -1,14 +1,13 @@
 package replay
 
 import (
-	"slices"
 	"sort"
 
 	"kstate/internal/debug/journal"
 	"kstate/model"
 )
 
-// maxShownEvents is how many of the queued events a history.Moment lists.
+// maxShownEvents is how many of the queued events are listed for each moment of the history.
 const maxShownEvents = 12
 
 // An eventQueue reconstructs the controller's event queue. A journal records an event only when its
@@ -20,38 +19,48 @@ type eventQueue struct {
 	reader *journal.Reader // opened on first use
 	atEnd  bool            // there is nothing more to read
 
-	// The upcoming events, oldest first, and the number of the record that begins each one.
-	events       []model.QueuedEvent
-	beginRecords []uint64
+	upcoming []upcomingEvent // the events that the reader has found, oldest first
 }
 
-// before returns the state of the event queue just before the given record, as its first few events
-// and its total length. It excludes events enqueued in the current millisecond, because they may
-// have arrived after the record.
-func (q *eventQueue) before(record uint64, now int64) (first []model.QueuedEvent, length int) {
+// An upcomingEvent is an event whose processing begins later in the journal.
+type upcomingEvent struct {
+	model.QueuedEvent
+	beginRecord uint64 // the number of the record at which processing begins
+}
+
+// before returns the first few events and the total length of the queue just before the record with
+// the given number, whose time is now, in Unix milliseconds. It excludes events enqueued in that same
+// millisecond, because they may have arrived after the record.
+func (q *eventQueue) before(recordNumber uint64, now int64) (first []model.QueuedEvent, length int) {
 	// Forget the events that have already begun.
-	for len(q.beginRecords) > 0 && q.beginRecords[0] < record {
-		q.beginRecords = q.beginRecords[1:]
-		q.events = q.events[1:]
+	for len(q.upcoming) > 0 && q.upcoming[0].beginRecord < recordNumber {
+		q.upcoming = q.upcoming[1:]
 	}
 
-	for !q.atEnd && !q.hasReadPast(now) {
-		q.readAhead(record)
+	for !q.atEnd && !q.hasAllEnqueuedBefore(now) {
+		q.readAhead(recordNumber)
 	}
-
-	length = sort.Search(len(q.events), func(i int) bool { return q.events[i].EnqueuedAt >= now })
+	length = sort.Search(len(q.upcoming), func(i int) bool { return q.upcoming[i].EnqueuedAt >= now })
 
 	// An event that begins with this very record must have been in the queue, however new it is.
-	if len(q.beginRecords) > 0 && q.beginRecords[0] == record {
+	if len(q.upcoming) > 0 && q.upcoming[0].beginRecord == recordNumber {
 		length = max(length, 1)
 	}
-	return slices.Clone(q.events[:min(length, maxShownEvents)]), length
+
+	first = make([]model.QueuedEvent, min(length, maxShownEvents))
+	for i := range first {
+		first[i] = q.upcoming[i].QueuedEvent
+	}
+	return first, length
 }
 
-// hasReadPast reports whether the reader has reached an event that was enqueued at the given time
-// or later. It requires two events, because the newest one doesn't have its sequence number yet.
-func (q *eventQueue) hasReadPast(now int64) bool {
-	return len(q.events) >= 2 && q.events[len(q.events)-1].EnqueuedAt >= now
+// hasAllEnqueuedBefore reports whether the reader has gone far enough to know the queue at the given time.
+func (q *eventQueue) hasAllEnqueuedBefore(now int64) bool {
+	// The newest event has no sequence number yet (see readAhead), so it must not be the only one.
+	if len(q.upcoming) < 2 {
+		return false
+	}
+	return q.upcoming[len(q.upcoming)-1].EnqueuedAt >= now
 }
 
 // readAhead reads one more record, and skips it if its number is below firstWanted. It treats an
@@ -66,17 +75,16 @@ func (q *eventQueue) readAhead(firstWanted uint64) {
 		return
 	}
 
-	// An event's sequence number is recorded only with the steps that follow its Begin.
-	if last := len(q.events) - 1; last >= 0 && q.events[last].Seq == 0 {
-		q.events[last].Seq = rec.Event
+	// An event's Begin record lacks its sequence number. The records that follow have it in rec.Event.
+	if last := len(q.upcoming) - 1; last >= 0 && q.upcoming[last].Seq == 0 {
+		q.upcoming[last].Seq = rec.Event
 	}
 
-	if rec.Step != "Begin" {
+	if rec.Step != "Begin" { // Checking the name avoids decoding every step.
 		return
 	}
 	if begin, ok := rec.StepAt(0).(*model.Begin); ok {
-		q.events = append(q.events, begin.Event)
-		q.beginRecords = append(q.beginRecords, rec.N)
+		q.upcoming = append(q.upcoming, upcomingEvent{QueuedEvent: begin.Event, beginRecord: rec.N})
 	}
 }
 
