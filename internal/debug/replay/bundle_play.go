@@ -18,24 +18,11 @@ import (
 	"kstate/model/history"
 )
 
-// bundleFiles holds a bundle's files, keyed by their names within the bundle.
-type bundleFiles map[string]keptFile
-
-// read calls the given parser on the contents of the named file. If the file was damaged in its
-// archive, read returns an error about the damage instead of the parser's error.
-func (b bundleFiles) read(name string, parse func(io.Reader) error) error {
-	f, ok := b[name]
-	if !ok {
-		return fmt.Errorf("it has no %s", name)
-	}
-
-	_, err := userfile.Parse(f.Source, limit.Tree, func(r io.Reader) (struct{}, error) {
-		return struct{}{}, parse(r)
-	})
-	return cmp.Or(f.damage, err)
-}
+// This file plays a bundle, which is a zip file with a cluster's state and recent history. To play it
+// is to pass its records to a Player, oldest first, while keeping track of the cluster's state.
 
 // newBundleSource returns a Source that plays the bundle at path, whose files have been extracted.
+// Its errors name the bundle, as in "b.zip is damaged, or is not a kstate bundle: it has no past.jsonl".
 func newBundleSource(path string, files bundleFiles) *Source {
 	play := func(p *Player) error {
 		err := playBundle(p, path, files)
@@ -50,44 +37,31 @@ func newBundleSource(path string, files bundleFiles) *Source {
 	return &Source{Name: path, Mode: frame.TraceMode, Play: play}
 }
 
+// playBundle gives p the bundle's settings and broker responses, and then plays its history. Damage
+// to the responses or the history is only a warning, because the rest is still useful.
 func playBundle(p *Player, path string, files bundleFiles) error {
-	versions, err := readVersions(files)
+	metadata, err := readBundleMetadata(files)
 	if err != nil {
 		return err
 	}
 
-	p.settings = versions.Settings
-	p.bundleSettings, err = versions.Given.Broker(bundleOrigin)
+	p.settings = metadata.Settings
+	p.bundleSettings, err = metadata.Given.Broker(bundleOrigin) // those that the operator supplied, if any
 	if err != nil {
 		return err
 	}
-	if versions.Format >= answersBundleFormat {
+
+	if metadata.Format >= answersBundleFormat {
 		p.bundleAnswers, err = readAnswers(files)
 		if err != nil {
 			p.Doubt("damaged", fmt.Sprintf("%s: the brokers' answers in %s can't be read: %v", path, treeFile, err))
 		}
 	}
-
-	// Count progress in bytes rather than records, because a single record holds the whole tree.
-	reading := progress.Begin(p.ctx, "reading the bundle", progress.Bytes)
-	defer reading.End()
-	err = files.read(pastFile, func(r io.Reader) error {
-		return playPast(p, io.TeeReader(r, reading.Writer(p.ctx, io.Discard)))
-	})
-	if err == nil {
-		return nil
-	}
-	if _, found := files[pastFile]; !found || limit.Exceeded(err) || p.ctx.Err() != nil {
-		return err
-	}
-
-	// Damage in the history is only a warning, because the part before it has been played.
-	p.Doubt("damaged", fmt.Sprintf("%s: the rest of %s can't be read: %v", path, pastFile, err))
-	return nil
+	return playBundleHistory(p, path, files)
 }
 
-// readVersions returns a bundle's metadata. It fails if this release doesn't know the format.
-func readVersions(files bundleFiles) (*Versions, error) {
+// readBundleMetadata returns a bundle's metadata. It fails if this release doesn't know the format.
+func readBundleMetadata(files bundleFiles) (*Versions, error) {
 	var v Versions
 	err := files.read(versionsFile, func(r io.Reader) error { return userfile.NewJSONDecoder(r).Decode(&v) })
 	if err != nil {
@@ -113,12 +87,35 @@ func readAnswers(files bundleFiles) (state.BrokerAnswers, error) {
 	return answers, err
 }
 
-// playPast plays a bundle's history file. Until the first line with znodes, the cluster is built up
-// from the recorded transitions. From then on, it follows the znodes.
-func playPast(p *Player, in io.Reader) error {
-	partial := newPartialCluster()
-	p.cluster = partial
-	var tree *Znodes // nil until the first line with znodes
+// playBundleHistory plays the history file as far as it is intact.
+func playBundleHistory(p *Player, path string, files bundleFiles) error {
+	// Count progress in bytes rather than records, because a single record holds the whole tree.
+	reading := progress.Begin(p.ctx, "reading the bundle", progress.Bytes)
+	defer reading.End()
+
+	err := files.read(pastFile, func(r io.Reader) error {
+		byteCounter := reading.Writer(p.ctx, io.Discard)
+		return playBundleLines(p, io.TeeReader(r, byteCounter))
+	})
+	if err == nil {
+		return nil
+	}
+
+	_, fileExists := files[pastFile]
+	canceled := p.ctx.Err() != nil
+	if !fileExists || canceled || limit.Exceeded(err) {
+		return err
+	}
+	p.Doubt("damaged", fmt.Sprintf("%s: the rest of %s can't be read: %v", path, pastFile, err))
+	return nil
+}
+
+// playBundleLines plays the lines of a history file. Until the first line with znodes, the cluster's
+// state is built up from the recorded transitions. From then on, it follows the znodes.
+func playBundleLines(p *Player, in io.Reader) error {
+	fromTransitions := newPartialCluster()
+	var fromZnodes *Znodes // nil until the first line with znodes
+	p.cluster = fromTransitions
 
 	decoder := userfile.NewJSONDecoder(in)
 	for p.err == nil {
@@ -131,18 +128,19 @@ func playPast(p *Player, in io.Reader) error {
 			return err
 		}
 
-		if tree == nil && line.Znodes != nil {
-			tree = p.Begin(znodes.New(), line.At, false)
+		if fromZnodes == nil && line.Znodes != nil {
+			const inferSteps = false
+			fromZnodes = p.Begin(znodes.New(), line.At, inferSteps) // replaces p.cluster
 		}
-		if err := applyBundleZnodes(tree, line.Znodes); err != nil {
+		if err := applyBundleZnodes(fromZnodes, line.Znodes); err != nil {
 			return err
 		}
 
 		if !line.hasRecord() {
 			continue
 		}
-		if tree == nil {
-			partial.playAndTrackDeletions(p, line.entry())
+		if fromZnodes == nil {
+			fromTransitions.playAndTrackDeletions(p, line.entry())
 		} else {
 			p.emit(line.entry())
 		}
@@ -176,20 +174,38 @@ func (l *bundleLine) entry() Entry {
 		e.Step = &model.Begin{Event: parseEventLine(l.What)}
 	case "end":
 		e.Step = &model.End{Event: parseEventLine(l.What)}
-	case "doubt":
+	case "doubt": // a warning about the recording itself
 		e.Step = &model.Log{Logger: "kstate", Level: model.Warn, Text: l.What}
 		e.Doubt = l.Doubt
 	default:
-		e.Step = journal.Transition(l.Subject, l.From, l.To, l.Reason)
-		if e.Step == nil {
+		if transition := journal.Transition(l.Subject, l.From, l.To, l.Reason); transition != nil {
+			e.Step = transition
+		} else {
 			e.Step = &model.Log{Logger: "bundle", Level: model.Info, Text: l.What}
 		}
 	}
 	return e
 }
 
-// parseEventLine parses the event from the text of a "begin" or "end" line.
+// parseEventLine parses the event from a text such as "begin BrokerChange" or "end BrokerChange".
 func parseEventLine(line string) model.QueuedEvent {
 	_, message, _ := strings.Cut(line, " ")
 	return model.QueuedEvent{Event: journal.ParseEvent(message)}
+}
+
+// bundleFiles holds a bundle's files, keyed by their names within the bundle.
+type bundleFiles map[string]keptFile
+
+// read calls the given parser on the contents of the named file. If the file was damaged in its
+// archive, read returns an error about the damage instead of the parser's error.
+func (b bundleFiles) read(name string, parse func(io.Reader) error) error {
+	f, ok := b[name]
+	if !ok {
+		return fmt.Errorf("it has no %s", name)
+	}
+
+	_, err := userfile.Parse(f.Source, limit.Tree, func(r io.Reader) (struct{}, error) {
+		return struct{}{}, parse(r)
+	})
+	return cmp.Or(f.damage, err)
 }
