@@ -11,24 +11,16 @@ import (
 )
 
 // A bundle is a zip file for sharing a cluster's state and recent history. It holds the files below.
-// It doesn't include the journal itself, because the end of a journal can't be played without its
-// beginning, and because there is no way to be sure of masking every name in one.
+//
+// The history may come from a journal, which is kstate's own recording of a controller. The journal
+// itself isn't included, because its end can't be replayed without its beginning, and because there
+// is no way to be sure of masking every name in it.
 const (
-	versionsFile = "versions.json" // a Versions
+	versionsFile = "versions.json" // the bundle's metadata; see Versions
 	treeFile     = "tree.json"     // the znodes at the end of the history, as "kstate export" saves them
 	findingsFile = "findings.json" // the output of "kstate audit --json"
 	pastFile     = "past.jsonl"    // the history, one bundleLine per line
 )
-
-// TreeOf returns a source that reads only the znode tree file from the bundle s, which may have
-// been extracted into a directory. If s is not a bundle, the result behaves like s.
-func TreeOf(s userfile.Source) userfile.Source {
-	if s.IsDir() && isRegularFile(filepath.Join(s.Name, versionsFile)) {
-		tree, _ := s.Beside(filepath.Join(s.Name, treeFile)) // A directory is always on disk.
-		return tree
-	}
-	return s.Ignoring(versionsFile, findingsFile, pastFile)
-}
 
 // The versions of the bundle format. A bundle uses the lowest version that can hold its contents.
 const (
@@ -37,11 +29,14 @@ const (
 	answersBundleFormat  = 3 // adds the brokers' responses, in a tree file of format 3
 )
 
-// Versions holds a bundle's metadata, including its format, the kstate version that created it, and
-// the cluster's protocol and settings.
+// bundleOrigin is shown to the user as the origin of the broker settings that a bundle supplies.
+const bundleOrigin = "the bundle"
+
+// Versions holds a bundle's metadata: the versions of its format, of kstate and of the cluster's
+// protocol, as well as the cluster's settings.
 type Versions struct {
 	Format   int                  `json:"kstate_bundle"`
-	Kstate   string               `json:"kstate"`
+	Kstate   string               `json:"kstate"`                    // the release that made the bundle
 	Made     int64                `json:"made"`                      // Unix milliseconds
 	Protocol string               `json:"inter_broker_protocol"`     // as far as the znodes show it
 	Settings []model.SettingValue `json:"settings"`                  // settings that the znodes don't show
@@ -51,12 +46,12 @@ type Versions struct {
 
 // setFrom sets the format, protocol and settings in v from snap.
 func (v *Versions) setFrom(snap *state.Snapshot) {
-	c := snap.Config
-	v.Protocol = c.ProtocolName()
-	v.Given = c.Settings.Saved()
+	cfg := snap.Config
+	v.Protocol = cfg.ProtocolName()
+	v.Given = cfg.Settings.Saved()
 	v.Settings = []model.SettingValue{
-		{Name: config.DeleteTopicEnable, Value: strconv.FormatBool(c.DeleteTopicEnable())},
-		{Name: model.UncleanSetting, Value: strconv.FormatBool(c.UncleanElection())},
+		{Name: config.DeleteTopicEnable, Value: strconv.FormatBool(cfg.DeleteTopicEnable())},
+		{Name: model.UncleanSetting, Value: strconv.FormatBool(cfg.UncleanElection())},
 	}
 
 	switch {
@@ -69,16 +64,20 @@ func (v *Versions) setFrom(snap *state.Snapshot) {
 	}
 }
 
-// A bundleLine is one line of a bundle's history file. It holds a record, the znodes that have
-// changed since the previous line, or both. The first line with znodes holds all of them.
+// A bundleLine is one line of a bundle's history file. It holds a record of something that happened,
+// the znodes that have changed since the previous line, or both. The first line with znodes holds
+// all of them.
 type bundleLine struct {
-	Line
-	Paths  []string      `json:"paths,omitempty"` // the znodes that a write changed
+	Line                 // the record; see hasRecord
+	Paths  []string      `json:"paths,omitempty"` // if the record is a write, the znodes that it changed
 	Znodes []bundleZnode `json:"znodes,omitempty"`
 }
 
 // hasRecord reports whether l holds a record. Masking may have removed it.
 func (l *bundleLine) hasRecord() bool { return l.What != "" }
+
+// removeRecord clears the record in l, except for its time.
+func (l *bundleLine) removeRecord() { l.Line = Line{At: l.At} }
 
 // A bundleZnode is a znode in a bundle's history file.
 type bundleZnode struct {
@@ -96,4 +95,17 @@ func (z *bundleZnode) toModel() model.Znode {
 		znode.Data = []byte(z.Data)
 	}
 	return znode
+}
+
+// TreeOf narrows a bundle, which may have been extracted into a directory, down to its tree file.
+// If s is not a bundle, the result behaves like s.
+func TreeOf(s userfile.Source) userfile.Source {
+	isExtractedBundle := s.IsDir() && isRegularFile(filepath.Join(s.Name, versionsFile))
+	if isExtractedBundle {
+		tree, _ := s.Beside(filepath.Join(s.Name, treeFile)) // fails only if s isn't on disk, but a directory is
+		return tree
+	}
+
+	// If s is a zipped bundle, this leaves only the tree file.
+	return s.Ignoring(versionsFile, findingsFile, pastFile)
 }

@@ -6,59 +6,94 @@ import (
 	"slices"
 
 	"kstate/internal/cluster/state"
-	"kstate/internal/config"
 )
 
-// This file masks the names in the brokers' responses, which a bundle includes if the brokers were
-// queried. The originals are left unchanged, so each slice and map is copied before it is edited.
-
-// maskedText replaces text that could contain any name.
-const maskedText = "masked"
+// A bundle includes the brokers' responses to kstate's queries, if there were any. This file replaces
+// the names in those responses with aliases, such as "host1" and "topic2". The originals are shared
+// and must not change, so each slice and map is copied before it is edited.
 
 // answers returns the given broker responses as they should appear in a bundle.
-func (m *mask) answers(original state.BrokerAnswers) state.BrokerAnswers {
+func (m *masker) answers(original state.BrokerAnswers) state.BrokerAnswers {
 	if !m.masksNames() || !original.Asked() {
 		return original
 	}
 
 	masked := original
-	masked.Disputes = m.reportedPartitions(original.Disputes)
+	masked.Disputes = m.maskPartitions(original.Disputes)
 
-	dirs := aliases{}
+	logDirs := aliases{} // shared, so that a path has the same alias on every broker
 	masked.Brokers = map[int32]*state.BrokerAnswer{}
 	for _, id := range original.IDs() {
-		masked.Brokers[id] = m.brokerAnswer(*original.Brokers[id], dirs)
+		masked.Brokers[id] = m.maskBrokerAnswer(*original.Brokers[id], logDirs)
 	}
 
-	masked.Symptoms = m.symptoms(original.Symptoms)
+	masked.Symptoms = m.maskSymptoms(original.Symptoms)
 	return masked
 }
 
-// brokerAnswer masks one broker's response. All brokers share dirs, the aliases of log directories.
-func (m *mask) brokerAnswer(b state.BrokerAnswer, dirs aliases) *state.BrokerAnswer {
-	b.Listener = m.listener(b.Listener)
+// maskBrokerAnswer masks one broker's responses.
+func (m *masker) maskBrokerAnswer(b state.BrokerAnswer, logDirs aliases) *state.BrokerAnswer {
+	b.Listener = m.maskListener(b.Listener)
 	b.Address = m.brokerAddress(b.Address)
-	b.Dirs = editedCopy(b.Dirs, func(dir *state.LogDir) { dir.Path = dirs.aliasFor("dir", dir.Path) })
+	b.Dirs = editedCopy(b.Dirs, func(dir *state.LogDir) { dir.Path = logDirs.aliasFor("dir", dir.Path) })
 
-	// Free text can't be masked selectively.
+	// Error messages and settings are free text, in which names can't be picked out.
 	if b.Err != "" {
 		b.Err = maskedText
 	}
-	b.Gaps = editedCopy(b.Gaps, func(gap *state.Gap) { gap.Why = maskedText })
+	b.Gaps = editedCopy(b.Gaps, func(unanswered *state.Gap) { unanswered.Why = maskedText })
 	b.Settings = maps.Clone(b.Settings)
-	maps.DeleteFunc(b.Settings, mayContainName)
+	maps.DeleteFunc(b.Settings, settingMayContainName)
 
-	b.Refusals = editedCopy(b.Refusals, func(r *state.Refusal) { r.Topic = m.topic(r.Topic) })
-	b.Stalls = editedCopy(b.Stalls, func(s *state.Stall) { s.Topic = m.topic(s.Topic) })
-	b.Stale = m.reportedPartitions(b.Stale)
-	b.Logs = byMaskedTopic(m, b.Logs)
-	b.Offline = byMaskedTopic(m, b.Offline)
-	b.Strays = byMaskedTopic(m, b.Strays)
+	// In these fields, the only names are those of topics.
+	b.Refusals = editedCopy(b.Refusals, func(r *state.Refusal) { r.Topic = m.maskTopic(r.Topic) })
+	b.Stalls = editedCopy(b.Stalls, func(s *state.Stall) { s.Topic = m.maskTopic(s.Topic) })
+	b.Stale = m.maskPartitions(b.Stale)
+	b.Logs = maskTopicKeys(m, b.Logs)
+	b.Offline = maskTopicKeys(m, b.Offline)
+	b.Strays = maskTopicKeys(m, b.Strays)
 	return &b
 }
 
-// brokerAddress replaces the host in an address with its alias, and a malformed address as a whole.
-func (m *mask) brokerAddress(address string) string {
+// maskSymptoms masks the problems that kstate found by comparing the responses. It starts from an
+// empty value, so a kind of symptom that isn't handled here is left out of the bundle.
+func (m *masker) maskSymptoms(s state.Symptoms) state.Symptoms {
+	var masked state.Symptoms
+
+	// Brokers that are unregistered, hung, or part of another cluster.
+	masked.Zombies = editedCopy(s.Zombies, func(broker *state.Zombie) {
+		broker.Address = m.brokerAddress(broker.Address)
+		broker.Leads = maskTopicKeys(m, broker.Leads)
+	})
+	masked.Hung = editedCopy(s.Hung, func(broker *state.HungBroker) {
+		broker.Address = m.brokerAddress(broker.Address)
+	})
+	clusterIDs := aliases{}
+	masked.ForeignBrokers = editedCopy(s.ForeignBrokers, func(broker *state.ForeignBroker) {
+		broker.Address = m.brokerAddress(broker.Address)
+		broker.ClusterID = clusterIDs.aliasFor("cluster", broker.ClusterID)
+	})
+
+	// Problems of topics and their logs.
+	maskInPlace := func(topic *string) { *topic = m.maskTopic(*topic) }
+	masked.MissingTopics = editedCopy(s.MissingTopics, maskInPlace)
+	masked.StalledFollowers = editedCopy(s.StalledFollowers, func(f *state.StalledFollower) { maskInPlace(&f.Topic) })
+	masked.Divergences = editedCopy(s.Divergences, func(d *state.Divergence) { maskInPlace(&d.Topic) })
+	masked.EmptyStarts = editedCopy(s.EmptyStarts, func(o *state.Observed) { maskInPlace(&o.Topic) })
+
+	// Consumer offsets beyond the end of the log, and hanging transactions.
+	groups := aliases{}
+	masked.Overruns = editedCopy(s.Overruns, func(o *state.Overrun) {
+		maskInPlace(&o.Topic)
+		o.Group = groups.aliasFor("group", o.Group)
+	})
+	masked.Hanging = editedCopy(s.Hanging, func(t *state.Transaction) { maskInPlace(&t.Topic) })
+	return masked
+}
+
+// brokerAddress turns an address such as "kafka-7:9092" into "host1:9092". It replaces a malformed
+// address as a whole.
+func (m *masker) brokerAddress(address string) string {
 	if address == "" {
 		return ""
 	}
@@ -67,40 +102,22 @@ func (m *mask) brokerAddress(address string) string {
 	if err != nil {
 		return maskedText
 	}
-	return net.JoinHostPort(m.hosts.aliasFor("host", host), port)
+	return net.JoinHostPort(m.maskHost(host), port)
 }
 
-// symptoms masks the problems that the responses revealed. It starts from an empty value, so a kind
-// of symptom that isn't handled here is left out of the bundle.
-func (m *mask) symptoms(s state.Symptoms) state.Symptoms {
-	var masked state.Symptoms
-	groups, clusters := aliases{}, aliases{}
+func (m *masker) maskPartitions(list []state.ReportedPartition) []state.ReportedPartition {
+	return editedCopy(list, func(p *state.ReportedPartition) { p.Topic = m.maskTopic(p.Topic) })
+}
 
-	masked.Zombies = editedCopy(s.Zombies, func(z *state.Zombie) {
-		z.Address = m.brokerAddress(z.Address)
-		z.Leads = byMaskedTopic(m, z.Leads)
-	})
-	masked.Hung = editedCopy(s.Hung, func(h *state.HungBroker) { h.Address = m.brokerAddress(h.Address) })
-	masked.ForeignBrokers = editedCopy(s.ForeignBrokers, func(b *state.ForeignBroker) {
-		b.Address = m.brokerAddress(b.Address)
-		b.ClusterID = clusters.aliasFor("cluster", b.ClusterID)
-	})
+// maskTopicKeys returns a copy of byTopic whose keys are the topics' aliases.
+func maskTopicKeys[V any](m *masker, byTopic map[string]V) map[string]V {
+	masked := make(map[string]V, len(byTopic))
 
-	masked.MissingTopics = editedCopy(s.MissingTopics, func(topic *string) { *topic = m.topic(*topic) })
-	masked.StalledFollowers = editedCopy(s.StalledFollowers, func(f *state.StalledFollower) { f.Topic = m.topic(f.Topic) })
-	masked.Divergences = editedCopy(s.Divergences, func(d *state.Divergence) { d.Topic = m.topic(d.Topic) })
-	masked.EmptyStarts = editedCopy(s.EmptyStarts, func(o *state.Observed) { o.Topic = m.topic(o.Topic) })
-
-	masked.Overruns = editedCopy(s.Overruns, func(o *state.Overrun) {
-		o.Topic = m.topic(o.Topic)
-		o.Group = groups.aliasFor("group", o.Group)
-	})
-	masked.Hanging = editedCopy(s.Hanging, func(t *state.Transaction) { t.Topic = m.topic(t.Topic) })
+	// Sort the topics so that new aliases are numbered in the same order on every run.
+	for _, topic := range slices.Sorted(maps.Keys(byTopic)) {
+		masked[m.maskTopic(topic)] = byTopic[topic]
+	}
 	return masked
-}
-
-func (m *mask) reportedPartitions(list []state.ReportedPartition) []state.ReportedPartition {
-	return editedCopy(list, func(p *state.ReportedPartition) { p.Topic = m.topic(p.Topic) })
 }
 
 // editedCopy returns a copy of list with edit applied to each element.
@@ -110,21 +127,4 @@ func editedCopy[T any](list []T, edit func(*T)) []T {
 		edit(&list[i])
 	}
 	return list
-}
-
-// byMaskedTopic returns a copy of byTopic whose keys are the topics' aliases.
-func byMaskedTopic[V any](m *mask, byTopic map[string]V) map[string]V {
-	masked := make(map[string]V, len(byTopic))
-
-	// Sort the topics so that new aliases are numbered in the same order on every run.
-	for _, topic := range slices.Sorted(maps.Keys(byTopic)) {
-		masked[m.topic(topic)] = byTopic[topic]
-	}
-	return masked
-}
-
-// mayContainName reports whether a setting's value could contain a name or an address, in which
-// case a masked bundle omits it.
-func mayContainName(setting, value string) bool {
-	return setting != config.Protocol && !harmlessValue.MatchString(value)
 }

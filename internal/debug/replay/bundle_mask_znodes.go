@@ -9,51 +9,54 @@ import (
 	"kstate/model/znode"
 )
 
-// This file decides which znodes go into a bundle, and masks the names in their paths.
+// This file decides which znodes go into a bundle. If the user asked for it, it also replaces the
+// topic names in their paths with aliases, as in /brokers/topics/topic1.
 
-// changes returns the znodes that differ between two trees, as they appear in a bundle.
-func (m *mask) changes(before, after *znodes.Tree) []bundleZnode {
+// maskChanges returns the znodes that differ between two trees, as they appear in a bundle.
+func (m *masker) maskChanges(before, after *znodes.Tree) []bundleZnode {
 	var changed []bundleZnode
 	znodes.Diff(before, after, func(z model.Znode) {
-		if masked, ok := m.znode(z); ok {
+		if masked, ok := m.maskZnode(z); ok {
 			changed = append(changed, masked)
 		}
 	})
 	return changed
 }
 
-// znode returns z as it appears in a bundle. ok is false if the bundle omits it.
-func (m *mask) znode(z model.Znode) (masked bundleZnode, ok bool) {
-	path, ok := m.path(z.Path)
+// maskZnode returns z as it appears in a bundle. ok is false if the bundle omits it.
+func (m *masker) maskZnode(z model.Znode) (masked bundleZnode, ok bool) {
+	path, ok := m.maskPath(z.Path)
 	if !ok {
 		return bundleZnode{}, false
 	}
 
-	data, isKnown := m.knownData(z, path)
-	if !isKnown {
-		data = m.data(z.Path, z.Data)
+	data, isCached := m.cachedData(z, path)
+	if !isCached {
+		data = m.maskData(z.Path, z.Data)
 	}
 	return bundleZnode{Path: path, Data: string(data), Stat: z.Stat, Missing: z.Missing, Err: z.Err}, true
 }
 
-// knownData returns the masked data of z if m.masked already has it, at maskedPath.
-func (m *mask) knownData(z model.Znode, maskedPath string) (data []byte, isKnown bool) {
-	if m.original == nil {
+// cachedData looks up the masked data of z in the bundle's snapshot, which is masked before the
+// history. It succeeds only if z has the same data as in the snapshot.
+func (m *masker) cachedData(z model.Znode, maskedPath string) (data []byte, ok bool) {
+	if m.originalTree == nil { // The snapshot itself is being masked.
 		return nil, false
 	}
-	original := m.original.Find(z.Path)
-	masked := m.masked.Find(maskedPath)
+
+	original := m.originalTree.Find(z.Path)
+	masked := m.maskedTree.Find(maskedPath)
 	if original == nil || masked == nil || !bytes.Equal(original.Data, z.Data) {
 		return nil, false
 	}
 	return masked.Data, true
 }
 
-// paths masks each path in list, and leaves out those of omitted znodes.
-func (m *mask) paths(list []string) []string {
+// maskPaths masks each path in list, and leaves out those of omitted znodes.
+func (m *masker) maskPaths(list []string) []string {
 	var kept []string
 	for _, path := range list {
-		if masked, ok := m.path(path); ok {
+		if masked, ok := m.maskPath(path); ok {
 			kept = append(kept, masked)
 		}
 	}
@@ -64,10 +67,10 @@ func (m *mask) paths(list []string) []string {
 // /brokers/topics/orders, /admin/delete_topics/orders and /config/brokers/1.
 const entityDepth = 3
 
-// path returns a znode's path as it appears in a bundle. ok is false if the bundle omits the znode.
-func (m *mask) path(path string) (masked string, ok bool) {
+// maskPath returns a znode's path as it appears in a bundle. ok is false if the bundle omits the znode.
+func (m *masker) maskPath(path string) (masked string, ok bool) {
 	ref := znode.ParsePath(path)
-	if path == "" || m.omits(path, ref) {
+	if path == "" || m.omitsZnode(path, ref) {
 		return "", false
 	}
 	if ref.Topic == "" {
@@ -75,31 +78,37 @@ func (m *mask) path(path string) (masked string, ok bool) {
 	}
 
 	parts := strings.Split(path, "/")
-	parts[entityDepth] = m.topic(parts[entityDepth])
+	parts[entityDepth] = m.maskTopic(parts[entityDepth])
 	return strings.Join(parts, "/"), true
 }
 
-// omits reports whether a bundle leaves out the znode at path. Bundles omit users, delegation
+// omitsZnode reports whether a bundle leaves out the znode at path. Bundles omit users, delegation
 // tokens, ACLs, consumers and anything that doesn't belong to Kafka.
-func (m *mask) omits(path string, ref znode.Ref) bool {
+func (m *masker) omitsZnode(path string, ref znode.Ref) bool {
 	switch ref.Kind {
 	case znode.UnknownKind, znode.ConsumersKind, znode.DelegationTokenKind, znode.ACLKind, znode.ConfigChangeKind:
 		return true
 	case znode.ConfigEntityKind:
-		return m.omitsConfig(path, ref)
+		return m.omitsConfigZnode(path, ref)
 	}
 	return false
 }
 
-func (m *mask) omitsConfig(path string, ref znode.Ref) bool {
+// omitsConfigZnode reports whether a bundle leaves out a znode below /config/<type>. Only the configs
+// of topics and brokers are kept.
+func (m *masker) omitsConfigZnode(path string, ref znode.Ref) bool {
 	isTopicOrBroker := ref.Entity == znode.ConfigTypeTopics || ref.Entity == znode.ConfigTypeBrokers
-	if !isTopicOrBroker || strings.Count(path, "/") > entityDepth {
+	isBelowEntity := strings.Count(path, "/") > entityDepth
+	if !isTopicOrBroker || isBelowEntity {
 		return true
 	}
+	if !m.masksNames() {
+		return false
+	}
 
-	// A child of /config/brokers that is neither a broker ID nor the default could have any name,
-	// and there is no alias for it.
+	// A topic gets an alias, and a broker ID or "<default>" needs none. Any other child of
+	// /config/brokers could have any name, and there is no alias for it.
 	_, isBrokerID := znode.ParseID(znode.ChildName(path))
 	hasSafeName := ref.Topic != "" || isBrokerID || path == znode.BrokerDefaultConfigPath()
-	return m.masksNames() && !hasSafeName
+	return !hasSafeName
 }

@@ -31,22 +31,14 @@ type Bundle struct {
 // Write writes the bundle to w as a zip file, leaving out secrets.
 func (b *Bundle) Write(ctx context.Context, w io.Writer) error {
 	m := newMask(b.Versions.Masked)
-	masked := state.NewSnapshot("")
-	b.copyZnodes(ctx, masked, m)
-	m.original = &b.Snapshot.Znodes
-	m.masked = &masked.Znodes
+	masked := m.maskSnapshotZnodes(ctx, b.Snapshot)
 
 	writing := progress.Begin(ctx, "writing the bundle", progress.Bytes)
 	defer writing.End()
 
-	var err error
-	masked.Config, err = m.config(b.Snapshot.Config)
-	if err != nil {
+	if err := m.maskSnapshotMetadata(masked, b.Snapshot); err != nil {
 		return err
 	}
-	masked.Brokers = m.answers(b.Snapshot.Brokers)
-	masked.UnstablePaths = m.paths(b.Snapshot.UnstablePaths)
-	slices.Sort(masked.UnstablePaths)
 	b.Versions.setFrom(masked)
 
 	archive := zip.NewWriter(w)
@@ -59,97 +51,123 @@ func (b *Bundle) Write(ctx context.Context, w io.Writer) error {
 		return write(writing.Writer(ctx, file))
 	}
 
-	// Each of these calls is made, and the first error is returned.
+	// The calls are made in order, even after one has failed. The first error is returned.
 	return cmp.Or(
 		addFile(versionsFile, func(w io.Writer) error { return json.NewEncoder(w).Encode(b.Versions) }),
 		addFile(treeFile, func(w io.Writer) error { return state.Write(w, masked.File()) }),
 		addFile(findingsFile, func(w io.Writer) error { return b.Audit(w, masked) }),
-		addFile(pastFile, func(w io.Writer) error { return b.writePast(w, m) }),
+		addFile(pastFile, func(w io.Writer) error { return b.writeHistory(w, m) }),
 		archive.Close(),
 	)
 }
 
-// copyZnodes copies the snapshot's znodes to dst, through the mask.
-func (b *Bundle) copyZnodes(ctx context.Context, dst *state.Snapshot, m *mask) {
+// maskSnapshotZnodes returns a new snapshot that holds only the masked znodes of src.
+func (m *masker) maskSnapshotZnodes(ctx context.Context, src *state.Snapshot) *state.Snapshot {
 	copying := progress.Begin(ctx, "choosing what goes into the bundle", progress.Znodes)
 	defer copying.End()
-	copying.Set(0, b.Snapshot.Znodes.Len())
+	copying.Set(0, src.Znodes.Len())
 
-	forEachZnode(&b.Snapshot.Znodes, func(z model.Znode) {
-		if masked, ok := m.znode(z); ok {
+	dst := state.NewSnapshot("")
+	forEachZnode(&src.Znodes, func(z model.Znode) {
+		if masked, ok := m.maskZnode(z); ok {
 			copied := masked.toModel()
-			copied.Code = z.Code
+			copied.Code = z.Code // toModel can only guess the code from the error's text
 			dst.Apply(copied)
 		}
 		copying.Add(1)
 	})
+
+	// The history has mostly the same znodes, so keep the result as a cache.
+	m.originalTree = &src.Znodes
+	m.maskedTree = &dst.Znodes
+	return dst
 }
 
-// writePast writes the history file. Its last line brings the znodes up to date with the snapshot.
-func (b *Bundle) writePast(w io.Writer, m *mask) error {
-	out := &pastWriter{encoder: json.NewEncoder(w), mask: m, lastTree: znodes.New()}
+// maskSnapshotMetadata masks the settings, broker responses and unstable paths of src into dst.
+func (m *masker) maskSnapshotMetadata(dst, src *state.Snapshot) error {
+	cfg, err := m.maskConfig(src.Config)
+	if err != nil {
+		return err
+	}
+
+	dst.Config = cfg
+	dst.Brokers = m.answers(src.Brokers)
+	dst.UnstablePaths = m.maskPaths(src.UnstablePaths)
+	slices.Sort(dst.UnstablePaths)
+	return nil
+}
+
+// writeHistory writes the history file. Its last line brings the znodes up to date with the snapshot.
+func (b *Bundle) writeHistory(w io.Writer, m *masker) error {
+	out := &bundleLineWriter{encoder: json.NewEncoder(w), masker: m, lastTree: znodes.New()}
 	out.encoder.SetEscapeHTML(false)
 
 	if b.Past != nil {
-		out.writeNotices(b.Past)
+		out.writeWarnings(b.Past)
 		out.writeRecords(b.Past)
 	}
 
-	end := Line{At: b.At, Type: "remark", What: "the tree of the bundle was read"}
-	out.writeLine(bundleLine{Line: end}, &b.Snapshot.Znodes)
+	out.writeLine(bundleLine{
+		Line:   Line{At: b.At, Type: "remark", What: "the tree of the bundle was read"},
+		Znodes: out.advanceTo(&b.Snapshot.Znodes),
+	})
 	return out.err
 }
 
-// A pastWriter writes the lines of a bundle's history file.
-type pastWriter struct {
+// A bundleLineWriter writes the lines of a bundle's history file.
+type bundleLineWriter struct {
 	encoder  *json.Encoder
-	mask     *mask
+	masker   *masker
 	lastTree znodes.Tree // the unmasked znodes as of the previous line
 	err      error       // the first error
 }
 
-// writeNotices writes the history's warnings about damaged or missing data, dated at its start.
-func (w *pastWriter) writeNotices(past *Loaded) {
-	for _, notice := range past.Frame.Notices {
-		warning := &Entry{
-			Record: history.Record{At: past.Frame.History.At(0).At, Step: &model.Log{Text: notice.Text}},
-			Doubt:  cmp.Or(past.doubtKinds[notice.Text], "missing"),
-		}
-		w.writeLine(w.mask.line(warning), nil)
+// writeWarnings writes the history's warnings about damaged or missing data, dated at its start.
+func (w *bundleLineWriter) writeWarnings(loaded *Loaded) {
+	for _, notice := range loaded.Frame.Notices {
+		start := loaded.Frame.History.At(0).At
+		kind := cmp.Or(loaded.doubtKinds[notice.Text], "missing")
+		warning := &Entry{Record: history.Record{At: start, Step: &model.Log{Text: notice.Text}}, Doubt: kind}
+		w.writeLine(w.masker.maskEntry(warning))
 	}
 }
 
-func (w *pastWriter) writeRecords(past *Loaded) {
-	records := past.Frame.History
-	for n := records.First; n < past.Last; n++ {
+// writeRecords writes the records that precede the last moment at which the cluster's state is known.
+func (w *bundleLineWriter) writeRecords(loaded *Loaded) {
+	records := loaded.Frame.History
+	for n := records.First; n < loaded.Last; n++ {
 		record := records.Record(n)
-
-		var tree *znodes.Tree
-		if record.Before != nil {
-			tree = writtenZnodes(record.Before)
+		line := w.masker.maskEntry(&Entry{Record: *record})
+		if tree := znodesBeforeRecord(record); tree != nil {
+			line.Znodes = w.advanceTo(tree)
 		}
-		w.writeLine(w.mask.line(&Entry{Record: *record}), tree)
+		w.writeLine(line)
 	}
 }
 
-// writtenZnodes returns the znodes that ZooKeeper had at m, or nil if they are unknown.
-func writtenZnodes(m *history.Moment) *znodes.Tree {
-	tree, known := znodes.Of(m)
-	if !known {
+// znodesBeforeRecord returns the znodes that ZooKeeper had just before r, or nil if r doesn't store them.
+func znodesBeforeRecord(r *history.Record) *znodes.Tree {
+	if r.Before == nil {
 		return nil
 	}
-	tree.RemoveUnwritten()
+	tree, ok := znodes.Of(r.Before)
+	if !ok {
+		return nil
+	}
+
+	tree.RemoveUnwritten() // deletion requests that existed only inside kstate
 	return &tree
 }
 
-// writeLine writes line, together with the changes that lead to tree if that isn't nil. It skips a
-// line that has nothing in it.
-func (w *pastWriter) writeLine(line bundleLine, tree *znodes.Tree) {
-	if tree != nil {
-		line.Znodes = w.mask.changes(&w.lastTree, tree)
-		w.lastTree = *tree
-	}
+// advanceTo makes tree the latest tree, and returns its masked differences from the previous one.
+func (w *bundleLineWriter) advanceTo(tree *znodes.Tree) []bundleZnode {
+	changes := w.masker.maskChanges(&w.lastTree, tree)
+	w.lastTree = *tree
+	return changes
+}
 
+// writeLine writes line, unless it has nothing in it.
+func (w *bundleLineWriter) writeLine(line bundleLine) {
 	if line.hasRecord() || line.Znodes != nil {
 		w.err = cmp.Or(w.err, w.encoder.Encode(line))
 	}
