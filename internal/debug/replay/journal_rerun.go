@@ -12,14 +12,15 @@ import (
 // An engineRerun feeds a journal's records to this release's controller engine, and tracks whether
 // the engine is in sync, which means that it has taken exactly the recorded steps.
 //
-// The engine gets in sync at a record that starts an engine, and stays so until a step differs or
-// records are missing. Once out of sync, it gets no records until the journal starts another engine.
+// The engine gets in sync at a journal.Engine record, which marks the start of a controller process.
+// It stays in sync until a step differs or records are missing. After that, it gets no records until
+// the next process starts.
 type engineRerun struct {
-	replay  *debugger.Replay // nil unless isPossible
-	inSync  bool
-	failure *debugger.NoCheckpoint // why the engine is out of sync, once it has been fed a record
+	replay     *debugger.Replay // runs the engine; nil if the journal can't be rerun
+	reproduced int              // how many inputs and steps the engine has reproduced so far
 
-	reproduced int // counts inputs and steps during a call to feed
+	inSync  bool
+	failure *debugger.NoCheckpoint // why the engine fell out of sync; nil if it hasn't
 }
 
 // newEngineRerun prepares to rerun the records of in. The rerun calls play for each input, and for
@@ -38,31 +39,35 @@ func newEngineRerun(in *journal.Reader, play func(history.Record)) *engineRerun 
 	return r
 }
 
-// isPossible reports whether the journal has its beginning and was recorded by kstate's own controller.
+// isPossible reports whether the journal can be rerun at all. It must have its beginning, and must
+// have been recorded by kstate's own controller.
 func (r *engineRerun) isPossible() bool { return r.replay != nil }
 
 // accepts reports whether rec may be passed to feed.
 func (r *engineRerun) accepts(rec *journal.Record) bool {
-	startsEngine := rec.Kind == journal.Engine
-	return r.isPossible() && (r.inSync || startsEngine)
+	startsProcess := rec.Kind == journal.Engine
+	return r.isPossible() && (r.inSync || startsProcess)
 }
 
 // feed reruns rec, and returns how many of its inputs or steps the engine reproduced.
-func (r *engineRerun) feed(rec *journal.Record) (reproduced int) {
-	r.reproduced = 0
-	err := r.replay.Feed(rec)
-	r.inSync = err == nil
-
-	switch {
-	case rec.Kind == journal.Gap:
-		r.failure = &debugger.NoCheckpoint{Why: errors.New("records of the journal are missing")}
-	case err != nil:
-		why := fmt.Errorf("this kstate takes other steps than the recorded one, from record %d on", rec.N)
-		r.failure = &debugger.NoCheckpoint{Why: why}
-	default:
+func (r *engineRerun) feed(rec *journal.Record) int {
+	before := r.reproduced
+	if err := r.replay.Feed(rec); err != nil {
+		r.inSync = false
+		r.failure = &debugger.NoCheckpoint{Why: rerunErrorAt(rec)}
+	} else {
+		r.inSync = true
 		r.failure = nil
 	}
-	return r.reproduced
+	return r.reproduced - before
+}
+
+// rerunErrorAt returns the error to show the operator when the engine fails to reproduce rec.
+func rerunErrorAt(rec *journal.Record) error {
+	if rec.Kind == journal.Gap {
+		return errors.New("records of the journal are missing")
+	}
+	return fmt.Errorf("this kstate takes other steps than the recorded one, from record %d on", rec.N)
 }
 
 func (r *engineRerun) close() {

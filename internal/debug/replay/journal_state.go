@@ -1,29 +1,29 @@
 package replay
 
 import (
-	"slices"
-	"strconv"
-
-	"kstate/engine"
-	"kstate/internal/config"
 	"kstate/internal/debug/debugger"
 	"kstate/model"
 	"kstate/model/history"
 )
 
-// This file reports the state of a journal's controller to the player. The state comes from the
-// engine while that reproduces the recorded steps, and from the reconstructed memory otherwise.
+// This file reports the state of a journal's controller during playback. The state has two sources:
+//
+//   - c.rerun runs the journal's inputs on this release's controller engine. Its state is exact, but
+//     is usable only while it is in sync, that is, while it takes the recorded steps.
+//   - c.memory is the in-memory state as deduced from the recorded steps. It has less detail.
 
-// leadership implements clusterState. It uses the state znode as the controller last saw it. A
-// journal that no engine can rerun may lack the znodes, so for that it falls back on the memory.
+// leadership implements clusterState. It returns tp's state znode as the controller last saw it.
 func (c *journalController) leadership(tp model.TopicPartition) *model.LeaderIsrAndControllerEpoch {
-	if l := c.leadershipTree.leadership(tp); l != nil || c.rerun.isPossible() {
-		return l
+	state := c.leadershipTree.leadership(tp)
+	if state == nil && !c.rerun.isPossible() {
+		// Such a journal may lack the znodes, for example because its beginning is missing.
+		return c.memory.leadership(tp)
 	}
-	return c.memory.leadership(tp)
+	return state
 }
 
-// annotate implements clusterState.
+// annotate implements clusterState. It sets r.Digest to a checksum of the controller's state. If
+// needsMoment is true, it also sets r.Before to a history.Moment, which is a snapshot of that state.
 func (c *journalController) annotate(r *history.Record, needsMoment bool) {
 	if c.rerun.inSync {
 		c.annotateFromEngine(r, needsMoment)
@@ -37,63 +37,39 @@ func (c *journalController) annotate(r *history.Record, needsMoment bool) {
 }
 
 func (c *journalController) annotateFromEngine(r *history.Record, needsMoment bool) {
-	e := c.rerun.replay.Engine
-	r.Digest = e.Digest()
+	engine := c.rerun.replay.Engine
+	r.Digest = engine.Digest()
 	if !needsMoment {
 		return
 	}
 
-	moment := debugger.MomentOf(e)
+	moment := debugger.MomentOf(engine)
 	moment.Brokers = history.BrokerStatuses(moment.View)
 	moment.Channels = c.external.Channels()
-	c.external.Checkpoint(moment, e)
+	c.external.Checkpoint(moment, engine) // sets moment.Checkpoint, if one is due
 	r.Before = moment
 }
 
 func (c *journalController) annotateFromMemory(r *history.Record, needsMoment bool) {
 	c.memory.annotate(r, needsMoment)
-	if r.Before == nil || !c.rerun.isPossible() {
-		return
-	}
 
-	// Stand in for the engine by adding the details that it would have supplied.
-	moment := r.Before
+	// A journal that can't be rerun is shown as a plain trace, without the controller's internals.
+	if r.Before != nil && c.rerun.isPossible() {
+		c.addControllerInternals(r.Before, r.At)
+	}
+}
+
+// addControllerInternals fills in the parts of moment that the engine would supply if it were in
+// sync. The time is in Unix milliseconds.
+func (c *journalController) addControllerInternals(moment *history.Moment, at int64) {
 	moment.Event = c.memory.event
-	moment.Open = &model.OpenRequests{Total: history.NotKept}
+	moment.Queue, moment.QueueLen = c.queue.before(c.recordNumber, at)
+	moment.Open = &model.OpenRequests{Total: history.NotKept} // The unsent requests are unknown.
 	moment.Channels = c.external.Channels()
 	moment.Settings = c.settings
-	moment.Queue, moment.QueueLen = c.queue.before(c.recordNumber, r.At)
+
+	// In place of a checkpoint to rerun the controller from, give the reason why there is none.
 	if c.rerun.failure != nil {
 		moment.Checkpoint = c.rerun.failure
 	}
-}
-
-// settingsAfter returns the controller's settings after it has received the given input. It doesn't
-// modify the old settings, because earlier moments share them.
-func settingsAfter(settings []model.SettingValue, in model.Input) []model.SettingValue {
-	switch in := in.(type) {
-	case *model.SettingsLearned:
-		var cfg engine.Config
-		config.Restore(&cfg, settings)
-		return config.ChangeableSettings(cfg.WithSettings(in.Settings))
-	case *model.UncleanEnabled:
-		if in.Topic == "" { // for the whole cluster
-			return withUncleanElection(settings, true)
-		}
-	case *model.UncleanDisabled:
-		return withUncleanElection(settings, false)
-	}
-	return settings
-}
-
-// withUncleanElection returns settings with a new value for unclean leader election, if they list one.
-func withUncleanElection(settings []model.SettingValue, enabled bool) []model.SettingValue {
-	i := slices.IndexFunc(settings, func(s model.SettingValue) bool { return s.Name == model.UncleanSetting })
-	if i < 0 {
-		return settings
-	}
-
-	settings = slices.Clone(settings)
-	settings[i].Value = strconv.FormatBool(enabled)
-	return settings
 }

@@ -2,39 +2,35 @@ package replay
 
 import (
 	"kstate/internal/debug/hold"
-	"kstate/internal/debug/journal"
 	"kstate/model"
 	"kstate/model/history"
 	"kstate/model/znode"
 )
 
-// This file plays single inputs, steps and results for a journalController. An input is something
-// that reached the controller, such as a watch notification. A step is something that it did, such
-// as a ZooKeeper call. The result of a call may come in a later record of the journal.
+// This file plays a journal's inputs, steps and results, one at a time. An input is something that
+// reached the controller, such as a watch notification. A step is something that it did, such as a
+// ZooKeeper call. The result of a call may come in a later record of the journal.
+//
+// Playing them updates three parts of the reconstructed controller: its in-memory state (c.memory),
+// the znodes that it has seen (c.tree), and its watches, timers and connections (c.external).
 
-// playInputOrStep forwards r to the player and updates the reconstructed state. It doesn't matter
-// whether r comes from the engine or straight from the journal.
+// playInputOrStep forwards r to the player and updates the reconstructed controller. The record comes
+// either from the engine that reruns the journal (c.rerun) or straight from the journal.
 func (c *journalController) playInputOrStep(r history.Record) {
-	// A pause is shown on the next step. But an input between events shows that the controller was
-	// idle, not paused. Only an engine could have told the two apart in advance.
-	if r.Step != nil {
-		r.Stop = c.paused
-		c.paused = false
-	} else if !c.rerun.inSync && c.memory.event == nil {
-		c.paused = false
-	}
+	c.markPause(&r)
 
 	switch step := r.Step.(type) {
 	case *model.End:
+		// A controller reads the whole cluster in the event that elects it. So once an event has
+		// ended, c.tree is complete, unless records since the election are missing.
 		c.hasReadCluster = c.memory.followedSinceElection
 	case *model.Send:
 		c.awaitingResponse[c.recordNumber] = step.Request
-	case *model.Call, *model.Draw:
+	case *model.Call, *model.Draw: // Draw is a request for random bytes.
 		c.awaitingResult[c.recordNumber] = awaitedStep{step: step, ofAdminRequest: isAdminRequest(&r)}
 	}
 
-	inRange := c.memory.apply(c.player, Entry{Record: r})
-	if !inRange {
+	if inTimeRange := c.memory.apply(c.player, Entry{Record: r}); !inTimeRange {
 		return
 	}
 
@@ -46,34 +42,24 @@ func (c *journalController) playInputOrStep(r history.Record) {
 	}
 }
 
-// decodeStep returns the i'th step of rec, completed from the memory instead of by an engine.
-func (c *journalController) decodeStep(rec *journal.Record, i int) history.Record {
-	r := history.Record{
-		At:             rec.At,
-		EventSeq:       rec.Event,
-		AdminRequestID: rec.AdminRequestID,
-		Inferred:       rec.Inferred,
-		Step:           rec.StepAt(i),
-	}
-	if isAdminRequest(&r) {
-		r.EventSeq = c.memory.eventSeq()
+// markPause sets r.Stop if r is the step before which the operator had paused the controller.
+func (c *journalController) markPause(r *history.Record) {
+	if r.Step != nil {
+		r.Stop = c.paused
+		c.paused = false
+		return
 	}
 
-	c.memory.fillInStep(r.Step)
-	return r
+	// Without an engine in sync, c.paused is only a guess. If an input arrives between events, the
+	// guess was wrong: the controller was merely idle.
+	isBetweenEvents := c.memory.event == nil
+	if !c.rerun.inSync && isBetweenEvents {
+		c.paused = false
+	}
 }
 
 // isAdminRequest reports whether r is a step of an admin request that runs outside the event queue.
 func isAdminRequest(r *history.Record) bool { return r.AdminRequestID != 0 }
-
-// restoreRequest puts the request back into rec's input, if that is a broker's response. A journal
-// stores only the kind of the request there.
-func (c *journalController) restoreRequest(rec *journal.Record) {
-	if response, ok := rec.Input.(*model.Responded); ok && c.awaitingResponse[rec.Of] != nil {
-		response.Request = c.awaitingResponse[rec.Of]
-		delete(c.awaitingResponse, rec.Of)
-	}
-}
 
 // An awaitedStep is a step that has been played, but whose result hasn't.
 type awaitedStep struct {
@@ -89,9 +75,11 @@ func (c *journalController) applyResult(recordNumber uint64, result model.Result
 		return
 	}
 
-	// In observe mode, a journal has empty results, and its calls are the writes that kstate saw.
+	// When kstate only observes another controller, it records that controller's writes as calls
+	// with an empty result.
 	call, isCall := awaited.step.(*model.Call)
-	if isCall && result.Ops == nil && result.Code == model.CodeOK {
+	isEmpty := result.Ops == nil && result.Code == model.CodeOK
+	if isCall && isEmpty {
 		c.memory.applyObservedWrites(call)
 		return
 	}
@@ -105,7 +93,7 @@ func (c *journalController) applyResult(recordNumber uint64, result model.Result
 	}
 
 	c.tree.Learn(call, &result, c.external.Session)
-	c.noteWrittenMarkers(call)
+	c.inferWrittenDeletionMarkers(call)
 
 	// The controller learns of an admin request's writes through its watches, as it does of anyone's.
 	if !awaited.ofAdminRequest {
@@ -113,16 +101,21 @@ func (c *journalController) applyResult(recordNumber uint64, result model.Result
 	}
 }
 
-// noteWrittenMarkers turns the stand-ins of the topics that call rewrites into real markers. A journal lacks the
-// call that creates a stepped deletion's marker, but no such write is made before it.
-func (c *journalController) noteWrittenMarkers(call *model.Call) {
+// inferWrittenDeletionMarkers records that /admin/delete_topics/<topic> really exists for each topic
+// that is being deleted and whose znodes call changes.
+//
+// When the operator steps through a deletion, kstate shows the controller a placeholder for that
+// marker, and writes the real one only after the operator confirms. The journal lacks that write. But
+// the topic's other znodes aren't changed before it, so a change to them shows that it has happened.
+func (c *journalController) inferWrittenDeletionMarkers(call *model.Call) {
 	if !c.tree.HasChildren(znode.DeleteTopicsPath) {
 		return
 	}
 
 	for _, topic := range hold.RewrittenTopics(call) {
 		if c.tree.IsUnwritten(topic) {
-			c.tree.Edit(znode.DeleteTopicPath(topic)).Version = 0
+			marker := c.tree.Edit(znode.DeleteTopicPath(topic))
+			marker.Version = 0 // as for any new znode; a placeholder has znode.UnwrittenVersion
 		}
 	}
 }

@@ -1,7 +1,6 @@
 package replay
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -10,8 +9,8 @@ import (
 	"kstate/model/znode"
 )
 
-// A controller changes some of its in-memory state without recording a step, and a journal omits
-// some fields of the steps that it does record. This file infers both from the state so far.
+// A controller changes some of its in-memory state without recording a step in its journal. This file
+// infers those changes during playback, and makes them in the reconstructed state.
 
 // setInitialStates sets the partition and replica states with which a new controller starts.
 // Kafka: PartitionStateMachine.initializePartitionState,
@@ -41,9 +40,11 @@ func (m *controllerMemory) setInitialStates() {
 	}
 }
 
-// beginEvent applies the state changes that the controller makes for event e without recording a
-// step. It assumes that events are processed in the order in which their inputs arrived. The
-// exception is a session expiry, which clears the queue.
+// beginEvent applies the unrecorded changes that the controller makes when it processes event e.
+//
+// A journal keeps only an event's text. The details are in the input that caused the event, which
+// waits in m.queuedResponses or m.queuedShutdowns. Events are assumed to be processed in the order of
+// their inputs, except that a session expiry clears the controller's event queue.
 func (m *controllerMemory) beginEvent(e model.Event) {
 	if _, expired := e.(*model.Expire); expired {
 		m.setActive(false)
@@ -59,24 +60,28 @@ func (m *controllerMemory) beginEvent(e model.Event) {
 }
 
 // beginLeaderAndIsrResponse updates which of the responding broker's replicas are on offline log
-// directories. A journal keeps only the event's text, which ends with the broker's ID.
+// directories. The event's text is, for example, "LeaderAndIsrResponseReceived(broker 2)".
 func (m *controllerMemory) beginLeaderAndIsrResponse(e model.Event) {
-	r := popThrough(&m.queuedResponses, func(r *model.Responded) bool {
+	reply := popThrough(&m.queuedResponses, func(r *model.Responded) bool {
 		return strings.HasSuffix(e.String(), fmt.Sprintf(" %d)", r.Broker))
 	})
-	if r == nil || r.Response.Error != model.ErrNone || m.Broker(r.Broker) == nil {
+	if reply == nil || reply.Response.Error != model.ErrNone || m.Broker(reply.Broker) == nil {
 		return
 	}
 
-	for _, p := range r.Response.Partitions {
-		offline := p.Error == model.ErrKafkaStorageError
-		if offline || p.Error == model.ErrNone {
-			m.SetOfflineDir(model.Replica{TopicPartition: p.TopicPartition, Broker: r.Broker}, offline)
+	for _, p := range reply.Response.Partitions {
+		replica := model.Replica{TopicPartition: p.TopicPartition, Broker: reply.Broker}
+		switch p.Error {
+		case model.ErrKafkaStorageError:
+			m.SetOfflineDir(replica, true)
+		case model.ErrNone:
+			m.SetOfflineDir(replica, false)
 		}
 	}
 }
 
 // beginControlledShutdown marks the requesting broker as shutting down, unless its epoch is stale.
+// The event's text is, for example, "ControlledShutdown(2)".
 func (m *controllerMemory) beginControlledShutdown(e model.Event) {
 	request := popThrough(&m.queuedShutdowns, func(r *model.ControlledShutdown) bool {
 		return strings.HasSuffix(e.String(), fmt.Sprintf("(%d)", r.BrokerID))
@@ -85,9 +90,14 @@ func (m *controllerMemory) beginControlledShutdown(e model.Event) {
 		return
 	}
 
-	const noBrokerEpoch = -1 // Old versions of the request don't have one.
 	broker := m.Broker(request.BrokerID)
-	if broker != nil && (request.BrokerEpoch == noBrokerEpoch || request.BrokerEpoch >= broker.Epoch) {
+	if broker == nil {
+		return
+	}
+
+	const noBrokerEpoch = -1 // Old versions of the request don't have one.
+	isStale := request.BrokerEpoch != noBrokerEpoch && request.BrokerEpoch < broker.Epoch
+	if !isStale {
 		m.SetShuttingDown(broker.ID, true)
 	}
 }
@@ -105,13 +115,14 @@ func popThrough[T any](queue *[]*T, matches func(*T) bool) *T {
 	return found
 }
 
-// applyObservedZnode clears the topic deletion state if z shows that the controller has changed or a
-// topic is gone. A real controller clears that state itself, but journals recorded in observe mode
-// don't include those steps.
+// applyObservedZnode clears the topic deletion state if z shows that a topic is gone or that there is
+// a new controller. A controller clears that state itself, but a journal lacks those steps if kstate
+// only observed the controller through ZooKeeper.
 func (m *controllerMemory) applyObservedZnode(z *model.ZnodeSeen) {
 	ref := znode.ParsePath(z.Path)
 	switch {
 	case ref.Kind == znode.TopicKind && z.Gone && z.Missed:
+		// The topic was deleted while kstate was disconnected.
 		m.DropTopic(ref.Topic)
 	case ref.Kind == znode.ControllerEpochKind:
 		m.forgetDeletions()
@@ -121,7 +132,7 @@ func (m *controllerMemory) applyObservedZnode(z *model.ZnodeSeen) {
 // forgetDeletions rebuilds each topic that is queued for deletion from its assignment and partition
 // states alone, as a new controller would.
 func (m *controllerMemory) forgetDeletions() {
-	old := m.Freeze()
+	old := m.Freeze() // a snapshot, which the changes below don't affect
 	for topic := range old.TopicsToBeDeleted.All() {
 		m.DropTopic(topic)
 
@@ -136,55 +147,4 @@ func (m *controllerMemory) forgetDeletions() {
 			}
 		}
 	}
-}
-
-// fillInStep fills in the step's fields that journals don't store, using the in-memory state.
-func (m *controllerMemory) fillInStep(step model.Step) {
-	switch s := step.(type) {
-	case *model.Begin:
-		// A journal has the event's number only with the next step, so guess it for now.
-		s.Event.Seq = cmp.Or(s.Event.Seq, m.lastEventSeq+1)
-	case *model.End:
-		if m.event != nil {
-			s.Event.EnqueuedAt = m.event.EnqueuedAt
-			s.Event.Cause = m.event.Cause
-		}
-	case *model.MovePartition:
-		if p := m.Partition(s.TopicPartition); p != nil && s.To == model.NewPartition {
-			s.Assignment = p.Assignment
-		} else if s.To == model.OnlinePartition {
-			s.Leadership = m.Leadership(s.TopicPartition)
-		}
-	case *model.MoveReplica:
-		if s.To == model.OfflineReplica {
-			s.Leadership = m.Leadership(s.TopicPartition)
-		}
-	case *model.Mark:
-		if s.On && s.Set == model.IneligibleForDeletion {
-			s.Why = m.whyIneligible(s)
-		}
-	}
-}
-
-// whyIneligible returns the reason why mark makes a topic ineligible for deletion. It has to infer
-// the value because journals store the reason only as text.
-func (m *controllerMemory) whyIneligible(mark *model.Mark) model.IneligibleReason {
-	isFailover := m.event != nil && m.event.Event.State() == model.StateControllerChange
-	switch {
-	case strings.Contains(mark.Reason, "reassignment"):
-		return model.ReassignmentInProgress
-	case mark.Reason == "offline replicas":
-		return model.OfflineReplicas
-	case !isFailover:
-		return model.ReplicaDeletionFailed
-	}
-
-	// A new controller marks the topics that have an offline replica or a reassignment.
-	isDown := func(id int32) bool { return !m.IsLive(id) }
-	for _, p := range m.Topic(mark.Topic).Partitions() {
-		if slices.ContainsFunc(p.Assignment.Replicas, isDown) {
-			return model.OfflineReplicas
-		}
-	}
-	return model.ReassignmentInProgress
 }
