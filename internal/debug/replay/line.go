@@ -11,7 +11,8 @@ import (
 	"kstate/model/history"
 )
 
-// A Line is a history record in the form used for printing and for storage in a bundle.
+// A Line is one record of a cluster's history, in the form used for printing and for storage in a
+// bundle (a zip file for sharing that history).
 type Line struct {
 	At   int64  `json:"at"`   // Unix milliseconds
 	Type string `json:"type"` // transition, event, input, step, write, leadership, failure or doubt
@@ -34,10 +35,14 @@ type Line struct {
 	LeaderEpoch *int32  `json:"leader_epoch,omitempty"`
 	ISR         []int32 `json:"isr,omitempty"`
 
-	Inferred bool   `json:"inferred,omitempty"` // the record was deduced, not observed
-	Doubt    string `json:"doubt,omitempty"`    // see Entry.Doubt
+	Inferred bool `json:"inferred,omitempty"` // the record was deduced, not observed
+
+	// Doubt is set if the line is a warning about the recording itself. It holds the kind of problem,
+	// such as "damaged" or "missing".
+	Doubt string `json:"doubt,omitempty"`
 }
 
+// lineOf converts e to a Line. Its type is "step" or "input", unless a more specific one applies.
 func lineOf(e *Entry) *Line {
 	l := &Line{
 		At:       e.At,
@@ -67,6 +72,7 @@ func lineOf(e *Entry) *Line {
 		}
 	}
 
+	// An input from ZooKeeper's transaction log has its own description and origin.
 	if write, ok := e.Input.(*history.Written); ok {
 		l.Type = "write"
 		l.What = write.What
@@ -85,7 +91,8 @@ func (l *Line) setTransition(subject, from, to, reason string) {
 	l.Reason = reason
 }
 
-// setLeadership copies the known parts of a partition's state, which may be nil, into l.
+// setLeadership copies a partition's state, which may be nil, into l. A state from Kafka's logs may
+// have placeholders for its leader and leader epoch, and these are left out.
 func (l *Line) setLeadership(state *model.LeaderIsrAndControllerEpoch) {
 	if state == nil {
 		return
@@ -100,8 +107,12 @@ func (l *Line) setLeadership(state *model.LeaderIsrAndControllerEpoch) {
 	}
 }
 
-// String formats l for display, with its timestamp in local time. A "!" marks a warning about
-// damaged or missing data, and a "~" marks an inferred record.
+// String formats l as its local time, zxid, author and description, omitting any that are empty:
+//
+//	2026-12-17 14:24:41.367  0x67  broker 1  leader 1, ISR 1,2,3 -> 1,3, leader epoch 1
+//
+// The description of an inferred record begins with "~". A warning about the recording is only "!"
+// and its description.
 func (l *Line) String() string {
 	var b strings.Builder
 	for _, span := range l.Spans() {
@@ -113,23 +124,12 @@ func (l *Line) String() string {
 // Spans is like String but returns styled text for a terminal.
 func (l *Line) Spans() []term.Span {
 	if l.Doubt != "" {
-		return term.Warn.Each("! " + l.What)
+		return []term.Span{term.Warn.Of("! " + l.What)}
 	}
 
-	what := term.Plain.Of(l.What)
-	switch {
-	case l.Type == "failure":
-		what.Style = term.Warn
-	case l.Leader != nil && *l.Leader == model.NoLeader:
-		what.Style = term.Removed
-	}
-	if l.Inferred {
-		what.Text = "~ " + what.Text
-	}
-
-	// The timestamp comes first. Each column that isn't empty follows after a separator.
 	timestamp := time.UnixMilli(l.At).Format("2006-01-02 15:04:05.000")
-	columns := []term.Span{term.Faint.Of(l.Zxid), term.Strong.Of(l.Who), what}
+	columns := []term.Span{term.Faint.Of(l.Zxid), term.Strong.Of(l.Who), l.styledDescription()}
+
 	spans := make([]term.Span, 0, 1+2*len(columns))
 	spans = append(spans, term.Faint.Of(timestamp))
 	for _, column := range columns {
@@ -138,4 +138,20 @@ func (l *Line) Spans() []term.Span {
 		}
 	}
 	return spans
+}
+
+// styledDescription returns l.What, highlighted if it reports a failure or a partition without a leader.
+func (l *Line) styledDescription() term.Span {
+	description := l.What
+	if l.Inferred {
+		description = "~ " + description
+	}
+
+	switch {
+	case l.Type == "failure":
+		return term.Warn.Of(description)
+	case l.Leader != nil && *l.Leader == model.NoLeader:
+		return term.Removed.Of(description)
+	}
+	return term.Plain.Of(description)
 }

@@ -8,21 +8,28 @@ import (
 	"kstate/model/history"
 )
 
-// Leadership passes each line of tp's leadership history during the span to the callback. The
-// history starts with the initial leader and ISR and lists each change to them. It also includes
-// logged failures that involve tp and all warnings about damaged or missing data. Leadership
-// returns false if the source has no information about tp in that span.
+// Leadership calls print for each line of tp's leadership history during the span. The history starts
+// with the initial leader and ISR and lists each change to them. It also includes logged failures that
+// involve tp, and all warnings about damaged or missing data, even those before the span. The result
+// found is false if the source has no information about tp in the span.
 func (s *Source) Leadership(tp model.TopicPartition, span Span, print func(*Line) error) (found bool, err error) {
 	p := &Player{to: span.To}
-	h := &leadershipHistory{player: p, tp: tp, from: span.From, print: print, failures: newFailurePrinter(tp, print)}
+	h := &leadershipHistory{
+		player:   p,
+		tp:       tp,
+		from:     span.From,
+		print:    print,
+		failures: newFailurePrinter(tp, print),
+	}
 	p.visit = h.visit
 	p.onResult = h.attributeToCall
 
-	err = p.play(s)
-	if err == nil {
-		// No later entry will reveal what the last one changed.
-		err = cmp.Or(h.printChange(), h.failures.flush())
+	if err := p.play(s); err != nil {
+		return h.found, err
 	}
+
+	// No later entry will reveal what the last one changed.
+	err = cmp.Or(h.printChange(), h.failures.flush())
 	return h.found, err
 }
 
@@ -43,28 +50,41 @@ type leadershipHistory struct {
 	found    bool                               // a state or a failure of tp has been seen
 }
 
-// visit prints what the previous entry changed. It then prints e itself if e is a failure of the
-// partition or a warning about the recording.
+// visit is called for each entry of the source, before the entry takes effect.
 func (h *leadershipHistory) visit(e *Entry) error {
-	inSpan := e.At >= h.from
+	changeErr := h.advanceTo(e)
+	problemErr := h.printIfProblem(e)
+	return cmp.Or(changeErr, problemErr)
+}
 
-	// A warning that precedes all other entries comes before the source has an initial state.
-	isLeadingDoubt := e.Doubt != "" && h.previous == nil
-	var err error
-	if inSpan && !isLeadingDoubt {
-		err = h.printChange()
-		h.previous = e
+// advanceTo prints what the previous entry changed, and makes e the cause of the next change.
+func (h *leadershipHistory) advanceTo(e *Entry) error {
+	if e.At < h.from {
+		return nil
+	}
+	if h.previous == nil && isRecordingWarning(e) {
+		return nil // The source may not have loaded its initial state yet.
 	}
 
-	switch {
-	case inSpan && h.failures.concerns(e):
-		h.found = true
-		return cmp.Or(err, h.failures.add(e))
-	case e.Doubt != "":
-		return cmp.Or(err, h.print(lineOf(e)))
-	}
+	err := h.printChange()
+	h.previous = e
 	return err
 }
+
+// printIfProblem prints e if it is a failure of the partition or a warning about the recording.
+func (h *leadershipHistory) printIfProblem(e *Entry) error {
+	switch {
+	case e.At >= h.from && h.failures.concerns(e):
+		h.found = true
+		return h.failures.add(e)
+	case isRecordingWarning(e):
+		return h.print(lineOf(e))
+	}
+	return nil
+}
+
+// isRecordingWarning reports whether e warns that a part of the recording is damaged or missing.
+func isRecordingWarning(e *Entry) bool { return e.Doubt != "" }
 
 // attributeToCall makes a completed ZooKeeper call the cause of the next change. The call isn't
 // necessarily the previous entry, because others may have arrived while it was waiting.
@@ -88,33 +108,49 @@ func (h *leadershipHistory) printChange() error {
 		return nil
 	}
 
-	line := h.lineFor(current)
-	h.printed = current
-	h.found = true
-	return cmp.Or(h.failures.flush(), h.print(line))
-}
-
-// lineFor describes the change from the state that was printed last to the current one.
-func (h *leadershipHistory) lineFor(current *model.LeaderIsrAndControllerEpoch) *Line {
-	line := &Line{Type: "leadership", Subject: h.tp.String(), What: describeLeadershipChange(h.printed, current)}
+	var line *Line
+	if h.previous == nil {
+		line = h.initialLine(current)
+	} else {
+		line = h.changeLine(current)
+	}
 	line.setLeadership(current)
 
-	if h.previous == nil {
-		line.At = cmp.Or(h.from, h.player.firstTreeAt, h.player.now)
-		line.What = "at the beginning: " + line.What
-		return line
+	h.printed = current
+	h.found = true
+	return cmp.Or(h.failures.flush(), h.print(line)) // The repeats of earlier failures come first.
+}
+
+// initialLine describes the partition's state at the start of the span. If the span has no start, the
+// line gets the time of the source's first znode snapshot, or else that of the current entry.
+func (h *leadershipHistory) initialLine(current *model.LeaderIsrAndControllerEpoch) *Line {
+	return &Line{
+		At:      cmp.Or(h.from, h.player.firstTreeAt, h.player.now),
+		Type:    "leadership",
+		What:    "at the beginning: " + describeLeadershipChange(h.printed, current),
+		Subject: h.tp.String(),
+	}
+}
+
+// changeLine describes how the previous entry changed the state that was printed last.
+func (h *leadershipHistory) changeLine(current *model.LeaderIsrAndControllerEpoch) *Line {
+	description := describeLeadershipChange(h.printed, current)
+	if proposal := h.previous.announced; proposal != nil && current != nil {
+		// The leader logged its proposal for this ISR change, which may say how far its followers lagged.
+		description = proposal.describe(h.printed, current)
 	}
 
-	if announced := h.previous.announced; announced != nil && current != nil {
-		line.What = announced.describe(h.printed, current)
-	}
 	cause := lineOf(h.previous)
-	line.At = cause.At
-	line.Who = cause.Who
-	line.Zxid = cause.Zxid
-	line.Session = cause.Session
-	line.Inferred = cause.Inferred
-	return line
+	return &Line{
+		At:       cause.At,
+		Type:     "leadership",
+		What:     description,
+		Who:      cause.Who,
+		Zxid:     cause.Zxid,
+		Session:  cause.Session,
+		Subject:  h.tp.String(),
+		Inferred: cause.Inferred,
+	}
 }
 
 // sameLeadership reports whether a and b have the same leader, leader epoch and ISR, or are both nil.

@@ -3,54 +3,78 @@ package replay
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"kstate/internal/cluster/report"
 	"kstate/model"
 )
 
-// This file puts a change of a partition's leader and ISR into words.
+// This file puts a change of a partition's leader and ISR into words. A state that comes from Kafka's
+// logs may be incomplete: its leader may be unnamedLeader, and its epochs may be notLogged.
 
-// describeLeadershipChange describes a partition's new leader, ISR and leader epoch, and how they
-// differ from the old ones. Either state may be nil.
+// describeLeadershipChange describes a partition's new state, and how it differs from the old one.
+// Either state may be nil. For example:
+//
+//	leader 1, ISR 1,2,3 -> 1,3, leader epoch 1
+//	leader 1 -> 2 (UNCLEAN), ISR 1 -> 2, leader epoch 2
+//	leader not logged, ISR 1,3
 func describeLeadershipChange(before, after *model.LeaderIsrAndControllerEpoch) string {
 	if after == nil {
 		return "its state is gone"
 	}
 
-	isr := model.IDsOrNone(after.ISR)
-	if before != nil && !slices.Equal(before.ISR, after.ISR) {
-		isr = model.IDsOrNone(before.ISR) + " -> " + isr
-	}
-
-	text := describeLeader(before, after) + ", ISR " + isr
+	parts := []string{describeLeader(before, after), describeISRTransition(before, after)}
 	if after.LeaderEpoch != notLogged {
-		text += fmt.Sprintf(", leader epoch %d", after.LeaderEpoch)
+		parts = append(parts, fmt.Sprintf("leader epoch %d", after.LeaderEpoch))
 	}
-	return text + caveatForGap(before, after)
+	description := strings.Join(parts, ", ")
+
+	if caveat := missedStateCaveat(before, after); caveat != "" {
+		return fmt.Sprintf("%s (%s)", description, caveat)
+	}
+	return description
 }
 
+// describeLeader returns "leader 1 -> 2", or only "leader 2" if no change is known.
 func describeLeader(before, after *model.LeaderIsrAndControllerEpoch) string {
-	switch {
-	case after.Leader == unnamedLeader:
+	if after.Leader == unnamedLeader {
 		return "leader not logged"
-	case before == nil || before.Leader == after.Leader || before.Leader == unnamedLeader:
-		return "leader " + model.LeaderName(after.Leader)
-	case isUnclean(before, after):
-		return report.LeaderChange(before.Leader, after.Leader) + " (UNCLEAN)"
 	}
-	return report.LeaderChange(before.Leader, after.Leader)
+
+	isOldLeaderKnown := before != nil && before.Leader != unnamedLeader
+	if !isOldLeaderKnown || before.Leader == after.Leader {
+		return "leader " + model.LeaderName(after.Leader)
+	}
+
+	change := report.LeaderChange(before.Leader, after.Leader)
+	if isUnclean(before, after) {
+		return change + " (UNCLEAN)"
+	}
+	return change
 }
 
-// caveatForGap returns a warning if the epochs show that a state between the two was missed, and
+// describeISRTransition returns "ISR 1,2,3 -> 1,3", or only "ISR 1,3" if no change is known.
+func describeISRTransition(before, after *model.LeaderIsrAndControllerEpoch) string {
+	if before == nil || slices.Equal(before.ISR, after.ISR) {
+		return "ISR " + model.IDsOrNone(after.ISR)
+	}
+	return fmt.Sprintf("ISR %s -> %s", model.IDsOrNone(before.ISR), model.IDsOrNone(after.ISR))
+}
+
+// missedStateCaveat returns a warning if the epochs show that a state between the two was missed, and
 // "" otherwise.
-func caveatForGap(before, after *model.LeaderIsrAndControllerEpoch) string {
-	switch {
-	case before == nil:
+func missedStateCaveat(before, after *model.LeaderIsrAndControllerEpoch) string {
+	if before == nil {
 		return ""
-	case before.LeaderEpoch != notLogged && after.LeaderEpoch > before.LeaderEpoch+1:
-		return " (epochs are missing, so this may have happened earlier)"
-	case before.PartitionEpoch >= 0 && after.PartitionEpoch > before.PartitionEpoch+1:
-		return " (a write before it is missing, so the ISR may have been different)"
+	}
+
+	skipsLeaderEpoch := before.LeaderEpoch != notLogged && after.LeaderEpoch > before.LeaderEpoch+1
+	skipsPartitionEpoch := before.PartitionEpoch >= 0 && after.PartitionEpoch > before.PartitionEpoch+1
+	switch {
+	case skipsLeaderEpoch:
+		return "epochs are missing, so this may have happened earlier"
+	case skipsPartitionEpoch:
+		return "a write before it is missing, so the ISR may have been different"
 	}
 	return ""
 }
@@ -63,5 +87,6 @@ func isUnclean(before, after *model.LeaderIsrAndControllerEpoch) bool {
 		return false
 	}
 	consecutive := after.PartitionEpoch == before.PartitionEpoch+1
-	return consecutive && after.Leader >= 0 && !slices.Contains(before.ISR, after.Leader)
+	hasLeader := after.Leader >= 0
+	return consecutive && hasLeader && !slices.Contains(before.ISR, after.Leader)
 }

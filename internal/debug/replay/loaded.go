@@ -9,32 +9,48 @@ import (
 
 // Loaded holds a recorded history that Source.Load has read into memory.
 type Loaded struct {
-	// Frame holds the source's mode, name and history. Its notices warn of damaged or missing data.
+	// Frame is what the dashboard shows: the source's mode, name and history, and notices about
+	// damaged or missing data.
 	Frame frame.Frame
+
 	// Start is the index of the record at which to open the history.
 	Start int
+
 	// Last is the index of the last record at which the cluster's state is known. That may be
 	// before the end, because a controller forgets the cluster when it resigns.
 	Last int
+
 	// Remark is a note for the operator that doesn't involve missing data. It may be empty.
 	Remark string
 
-	doubtKinds     map[string]string   // each warning's Entry.Doubt, by its text
-	bundleSettings *config.Broker      // the settings given when a bundle was made
-	bundleAnswers  state.BrokerAnswers // the broker responses stored in a bundle
+	// doubtKinds maps the text of each warning about the recording to the kind of problem, such as
+	// "damaged" or "missing".
+	doubtKinds map[string]string
+
+	// These are set only if the source is a bundle, a zip file of a cluster's state and history.
+	bundleSettings *config.Broker      // the broker settings that its creator supplied
+	bundleAnswers  state.BrokerAnswers // the brokers' responses when it was created
 }
 
-// Snapshot returns the cluster snapshot for frame f of this history, using t as its znodes. The
-// given settings, which may be nil, override those stored in a bundle. They don't override a
-// recorded controller's own settings.
-func (l *Loaded) Snapshot(f *frame.Frame, t *znodes.Tree, given *config.Broker) *state.Snapshot {
-	snap := state.SnapshotOf(*t, config.OfSettingValues(f.Settings)).With(l.bundleSettings).With(given)
-	if !f.Mode.Observes() {
-		return snap.With(config.OfSettingValues(f.Settings))
+// Snapshot returns the cluster as of frame f of this history, with the given znodes. Its broker
+// settings come from the following places, of which later ones take precedence:
+//
+//  1. the frame
+//  2. the bundle, if the source is one
+//  3. userSettings, which may be nil
+//
+// But if kstate itself was the controller, the frame has the settings that it really used, so those
+// take precedence over all others.
+func (l *Loaded) Snapshot(f *frame.Frame, tree *znodes.Tree, userSettings *config.Broker) *state.Snapshot {
+	recorded := config.OfSettingValues(f.Settings)
+	snap := state.SnapshotOf(*tree, recorded).With(l.bundleSettings).With(userSettings)
+
+	if kstateWasController := !f.Mode.Observes(); kstateWasController {
+		return snap.With(recorded)
 	}
 	return snap
 }
 
-// Answers returns the broker responses collected when the bundle was created. They apply to the
-// last moment of its history.
+// Answers returns the broker responses that a bundle holds, or the zero value for any other source.
+// They apply to the end of the history.
 func (l *Loaded) Answers() state.BrokerAnswers { return l.bundleAnswers }
