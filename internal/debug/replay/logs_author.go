@@ -10,15 +10,24 @@ import (
 
 // An author identifies who wrote a log line, as parsed from a prefix such as "[Controller id=1 epoch=3] ".
 type author struct {
-	prefixLength int
-	who          string                 // the value for Entry.Who, such as "controller 1"
-	isBroker     bool                   // the line is from a broker, not from a controller
-	controller   model.ControllerStatus // zero unless the prefix names a controller and its epoch
+	prefixLength int    // in bytes, including any spaces that follow
+	who          string // the name to display: "controller 1" or "seen by broker 2"
+	isBroker     bool   // the line is from a broker, not from a controller
+
+	controller model.ControllerStatus // zero unless the prefix names a controller and its epoch
 }
 
+// hasControllerEpoch reports whether a.controller is set.
 func (a *author) hasControllerEpoch() bool { return a.controller.Status == model.ControllerActive }
 
-// authorPrefix captures the author's role, its broker ID and, if present, its controller epoch.
+// authorPrefix captures the author's role, its broker ID and, if present, its controller epoch. The
+// form of the prefix depends on the logger and on the release of Kafka:
+//
+//	[Controller id=1 epoch=3]
+//	Controller 1 epoch 3
+//	[Broker id=2]
+//	[Topic Deletion Manager 1],
+//	[Replica state machine on controller 1]:
 var authorPrefix = regexp.MustCompile(
 	`^\[?(Controller|Broker|Topic Deletion Manager|\w+ state machine on [Cc]ontroller) ` +
 		`(?:id=)?(\d+)(?:,? epoch[ =](\d+))?\]?[:,]? *`)
@@ -66,16 +75,21 @@ type authorCache map[string]*author
 
 // parse is like parseAuthor, but caches the result for prefixes that end with "] ".
 func (cache authorCache) parse(text string) *author {
-	// The key includes one more byte, because a further space would also belong to the prefix.
-	prefixEnd := strings.Index(text, "] ") + len("] ")
-	key := text[:min(len(text), prefixEnd+1)]
+	bracket := strings.Index(text, "] ")
+	if bracket < 0 {
+		return parseAuthor(text)
+	}
+
+	// The key includes the byte after the prefix. If that is another space, the prefix is longer.
+	prefixLength := bracket + len("] ")
+	key := text[:min(len(text), prefixLength+1)]
 	if a := cache[key]; a != nil {
 		return a
 	}
 
 	a := parseAuthor(text)
-	if a != nil && a.prefixLength == prefixEnd && len(cache) < maxAuthors {
-		cache[strings.Clone(key)] = a
+	if a != nil && a.prefixLength == prefixLength && len(cache) < maxAuthors {
+		cache[strings.Clone(key)] = a // Clone, so as not to keep the whole line in memory.
 	}
 	return a
 }

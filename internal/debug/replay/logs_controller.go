@@ -8,39 +8,46 @@ import (
 	"kstate/model"
 )
 
-// This file holds the handlers of lineRules for the controller's own events, such as its election.
+// This file handles the log lines about the controller's own events, such as its election. Each method
+// gets a line's text and the submatches of its pattern in lineRules. It may show the line in the history
+// (k.remark), update the reconstructed cluster, and inform k.triage, which writes the logs' summary.
 
-// brokersListed handles a line in which the controller lists all live brokers.
-func (k *logCluster) brokersListed(text string, m []string) {
+// brokersListed handles a line that lists all live brokers, such as
+// "Currently active brokers in the cluster: Set(1, 2, 3)".
+func (k *logCluster) brokersListed(text string, match []string) {
+	ids := logtext.Numbers(match[1])
 	k.remark(text)
 
 	for _, id := range k.LiveOrShuttingDown() {
 		k.RemoveBroker(id)
 	}
-	for _, id := range logtext.Numbers(m[1]) {
+	for _, id := range ids {
 		k.PutBroker(model.Broker{ID: id})
 	}
 	k.brokersKnown = true
 
 	live := k.LiveOrShuttingDown()
 	k.triage.NoteLiveBrokers(k.line, live)
-	k.forgetUnreached(func(l link) bool { return !slices.Contains(live, l.broker) })
+
+	// The controller stops retrying its failed connections to brokers that are gone.
+	k.forgetUnreached(func(conn link) bool { return !slices.Contains(live, conn.broker) })
 }
 
-// elected handles "1 successfully elected as the controller. Epoch incremented to 2". Old releases
-// don't log the epoch.
-func (k *logCluster) elected(text string, m []string) {
+// elected handles "1 successfully elected as the controller. Epoch incremented to 2".
+func (k *logCluster) elected(text string, match []string) {
+	id := strings.Fields(text)[0]
+	epoch := match[1] // empty in old releases
 	k.remark(text)
 
-	id := strings.Fields(text)[0]
-	epoch := m[1]
 	k.controller = activeController(id, epoch)
 	k.triage.NoteElection(k.line, k.controller.Epoch)
-	k.forgetUnreached(func(l link) bool { return l.controller != k.controller.ID })
+
+	// Former controllers stop retrying their failed connections.
+	k.forgetUnreached(func(conn link) bool { return conn.controller != k.controller.ID })
 }
 
-// resigned handles the "Resigned" line. Brokers that weren't the controller also log it when they
-// stop or lose their session, so it is left out if another broker is known to be the controller.
+// resigned handles "Resigned". Brokers that weren't the controller also log that when they stop or
+// lose their session, so the line isn't shown if another broker is known to be the controller.
 func (k *logCluster) resigned(text string, _ []string) {
 	k.triage.NoteResignation(k.line)
 
@@ -49,29 +56,29 @@ func (k *logCluster) resigned(text string, _ []string) {
 		return
 	}
 
-	authorID := logtext.Number(strings.TrimPrefix(k.entry.Who, "controller "))
-	if authorID == k.controller.ID {
-		k.remark(text)
-		k.controller = model.ControllerStatus{
-			Status: model.ControllerAbsent,
-			ID:     model.NoLeader,
-			Epoch:  k.controller.Epoch,
-		}
+	authorID := logtext.Number(strings.TrimPrefix(k.entry.Who, "controller ")) // as in "controller 1"
+	if authorID != k.controller.ID {
+		return
 	}
+	k.remark(text)
+	k.controller = model.ControllerStatus{Status: model.ControllerAbsent, ID: model.NoBroker, Epoch: k.controller.Epoch}
 }
 
 // shutdownBegun handles "Shutting down broker 2", which starts a controlled shutdown.
-func (k *logCluster) shutdownBegun(text string, m []string) {
+func (k *logCluster) shutdownBegun(text string, match []string) {
+	broker := logtext.Number(match[0]) // The pattern matches only the ID.
 	k.remark(text)
-	k.triage.NoteControlledShutdown(logtext.Number(m[0]))
+	k.triage.NoteControlledShutdown(broker)
 }
 
-// topicsCreated handles the "New topics" line. It shows only the names, not the rest of the line.
-func (k *logCluster) topicsCreated(_ string, m []string) {
-	k.remark("New topics: " + m[1])
+// topicsCreated handles "New topics: [Set(orders, payments)], ...". It shows only the names.
+func (k *logCluster) topicsCreated(_ string, match []string) {
+	names := match[1]
+	k.remark("New topics: " + names)
 }
 
-// leaderElectionBegun shows the line that starts a leader election. Later lines have the results.
+// leaderElectionBegun handles "... replica leader election for partitions orders-0". Later lines have
+// the results.
 func (k *logCluster) leaderElectionBegun(text string, _ []string) {
 	k.remark(text)
 }
