@@ -16,61 +16,68 @@ import (
 // This file finds those fields in a single pass over the line. Regular expressions would take five
 // times as long as all the rest of a replay.
 
+// A fieldKind identifies one field of a partition's state.
 type fieldKind int
 
 const (
-	// Only the first occurrence of each of these fields counts.
 	leaderField fieldKind = iota
 	leaderEpochField
 	partitionEpochField
 	isrField
 	replicasField
-
-	// Since Kafka 3.5, an ISR has one of these for each member: List(BrokerState(brokerId=1, ...), ...).
-	isrMemberField
-
-	singleFieldCount = isrMemberField
+	isrMemberField // since Kafka 3.5, one for each member: List(BrokerState(brokerId=1, ...), ...)
+	numFieldKinds
 )
 
-// A fieldLabel is the text that precedes a field's value. It ends with a colon or an equals sign.
+// A fieldLabel is the text that precedes a field's value. It ends with a separator: ':' or '='.
 type fieldLabel struct {
 	text string
 	kind fieldKind
 }
 
-// labelsByLastByte holds the labels of all releases, indexed by the byte before the colon or equals sign.
-var labelsByLastByte = indexLabels([]fieldLabel{
+// fieldLabels lists the labels of all releases.
+var fieldLabels = []fieldLabel{
 	{"Leader:", leaderField}, {"leader=", leaderField}, {`"leader":`, leaderField},
 	{"LeaderEpoch:", leaderEpochField}, {"leaderEpoch=", leaderEpochField}, {`"leader_epoch":`, leaderEpochField},
 	{"ZkVersion:", partitionEpochField}, {"zkVersion=", partitionEpochField}, {"partitionEpoch=", partitionEpochField},
 	{"ISR:", isrField}, {"isr=", isrField}, {`"isr":`, isrField},
 	{"AllReplicas:", replicasField}, {"replicas=", replicasField},
 	{"brokerId=", isrMemberField},
-})
+}
 
-func indexLabels(labels []fieldLabel) *[256][]fieldLabel {
+// fieldLabelIndex groups the labels by the byte before their separator, so that only a few of them
+// have to be tried at each separator in a line.
+var fieldLabelIndex = indexFieldLabels()
+
+func indexFieldLabels() *[256][]fieldLabel {
 	var index [256][]fieldLabel
-	for _, label := range labels {
-		lastByte := label.text[len(label.text)-2]
-		index[lastByte] = append(index[lastByte], label)
+	for _, label := range fieldLabels {
+		beforeSeparator := label.text[len(label.text)-2]
+		index[beforeSeparator] = append(index[beforeSeparator], label)
 	}
 	return &index
 }
 
-// fields holds the partition state fields found in a log line. Most are parsed only on demand.
-type fields struct {
-	line       string
-	fromValue  [singleFieldCount]string // by kind, the rest of the line from the value on; "" if absent
+// stateFields holds the fields of a partition's state that were found in a log line.
+type stateFields struct {
+	line string
+
+	// tails holds the rest of the line from each field's first value on, or "" if the field is
+	// absent. The value is parsed only on demand.
+	tails [numFieldKinds]string
+
+	// isrMembers holds every value of isrMemberField, which has no entry in tails.
 	isrMembers []int32
 }
 
-func fieldsIn(line string) fields {
-	f := fields{line: line}
+// fieldsIn finds the fields in line, by looking for a label before each separator.
+func fieldsIn(line string) stateFields {
+	f := stateFields{line: line}
 	for i := 1; i < len(line); i++ {
 		if line[i] != '=' && line[i] != ':' {
 			continue
 		}
-		for _, label := range labelsByLastByte[line[i-1]] {
+		for _, label := range fieldLabelIndex[line[i-1]] {
 			if strings.HasSuffix(line[:i+1], label.text) {
 				f.add(label.kind, line[i+1:])
 			}
@@ -79,16 +86,16 @@ func fieldsIn(line string) fields {
 	return f
 }
 
-// add records a field whose value is at the start of rest.
-func (f *fields) add(kind fieldKind, rest string) {
-	if !startsWithValue(kind, rest) {
+// add records a field whose value is at the start of tail.
+func (f *stateFields) add(kind fieldKind, tail string) {
+	if !startsWithValue(kind, tail) {
 		return
 	}
 
 	if kind == isrMemberField {
-		f.isrMembers = append(f.isrMembers, logtext.Number(logtext.Leading(rest, logtext.Digits)))
+		f.isrMembers = append(f.isrMembers, logtext.Number(logtext.Leading(tail, logtext.Digits)))
 	} else if !f.has(kind) {
-		f.fromValue[kind] = rest
+		f.tails[kind] = tail
 	}
 }
 
@@ -98,28 +105,28 @@ func startsWithValue(kind fieldKind, text string) bool {
 	case isrField, replicasField:
 		return true // A list may be empty.
 	case leaderField:
-		text = strings.TrimPrefix(text, "-")
+		text = strings.TrimPrefix(text, "-") // Only a leader may be negative.
 	}
 	return logtext.Leading(text, logtext.Digits) != ""
 }
 
-func (f *fields) has(kind fieldKind) bool { return f.fromValue[kind] != "" }
+func (f *stateFields) has(kind fieldKind) bool { return f.tails[kind] != "" }
 
 // number returns the value of the given numeric field, or notLogged if the line doesn't have it.
-func (f *fields) number(kind fieldKind) int32 {
+func (f *stateFields) number(kind fieldKind) int32 {
 	if !f.has(kind) {
 		return notLogged
 	}
 
 	// The first byte is known to be a digit or a minus sign.
-	rest := f.fromValue[kind]
-	length := 1 + len(logtext.Leading(rest[1:], logtext.Digits))
-	return logtext.Number(rest[:length])
+	tail := f.tails[kind]
+	length := 1 + len(logtext.Leading(tail[1:], logtext.Digits))
+	return logtext.Number(tail[:length])
 }
 
 // leadership returns the partition state in the line, or nil unless the line has a leader, a leader
 // epoch and an ISR. The partition epoch may be notLogged, and the controller epoch always is.
-func (f *fields) leadership() *model.LeaderIsrAndControllerEpoch {
+func (f *stateFields) leadership() *model.LeaderIsrAndControllerEpoch {
 	if !f.has(leaderField) || f.number(leaderEpochField) < 0 {
 		return nil
 	}
@@ -139,34 +146,40 @@ func (f *fields) leadership() *model.LeaderIsrAndControllerEpoch {
 	}
 }
 
-// isr returns the ISR in the line. It accepts the forms "1,2", "[1, 2]" and "List(1, 2)".
-func (f *fields) isr() []int32 {
+// isr returns the ISR in the line, or nil if it is absent or empty.
+func (f *stateFields) isr() []int32 {
 	// In a line that doesn't mention an ISR, "brokerId=" means something else.
-	if !f.has(isrField) && !strings.Contains(f.line, "isr") && !strings.Contains(f.line, "ISR") {
+	mentionsISR := f.has(isrField) || strings.Contains(f.line, "isr") || strings.Contains(f.line, "ISR")
+	if !mentionsISR {
 		return nil
 	}
 
-	list := f.fromValue[isrField]
-	collectionType := logtext.Leading(list, logtext.WordCharacters)
-	if elements, ok := strings.CutPrefix(list[len(collectionType):], "("); ok {
-		list = elements
-	} else {
-		list = strings.TrimPrefix(list, "[")
-	}
-	return append(leadingIDs(list), f.isrMembers...)
+	// A line normally gives the ISR either as a list of IDs or member by member.
+	listed := leadingIDs(trimListOpening(f.tails[isrField]))
+	return append(listed, f.isrMembers...)
 }
 
-// replicas returns the first list of replicas in the line.
-func (f *fields) replicas() []int32 {
-	list := f.fromValue[replicasField]
-
-	// This label doesn't end with a colon or an equals sign, so fieldsIn hasn't found it.
-	const label = "assigned replicas "
-	beforeList := f.line[:len(f.line)-len(list)]
-	if i := strings.Index(beforeList, label); i >= 0 {
-		list = f.line[i+len(label):]
+// trimListOpening removes the "[" from "[1, 2]", or the "List(" from "List(1, 2)" and the like.
+func trimListOpening(list string) string {
+	typeName := logtext.Leading(list, logtext.WordCharacters)
+	if elements, ok := strings.CutPrefix(list[len(typeName):], "("); ok {
+		return elements
 	}
-	return leadingIDs(strings.TrimPrefix(list, "["))
+	return strings.TrimPrefix(list, "[")
+}
+
+// replicas returns the first list of replicas in the line, or nil if it is absent or empty.
+func (f *stateFields) replicas() []int32 {
+	tail := f.tails[replicasField]
+
+	// This label has no separator, so the scan misses it. It counts if it precedes any list that the
+	// scan found. If the scan found none, head is the whole line.
+	const label = "assigned replicas "
+	head := f.line[:len(f.line)-len(tail)]
+	if i := strings.Index(head, label); i >= 0 {
+		tail = f.line[i+len(label):]
+	}
+	return leadingIDs(strings.TrimPrefix(tail, "["))
 }
 
 // leadingIDs parses the list of broker IDs, such as "1, 2", at the start of text.

@@ -6,107 +6,82 @@ import (
 	"fmt"
 	"os"
 
-	"kstate/internal/cluster/paste"
 	"kstate/internal/debug/journal"
 	"kstate/internal/logs/kafkalog"
 	"kstate/internal/logs/triage"
-	"kstate/internal/util/limit"
 	"kstate/internal/util/text"
 	"kstate/internal/util/userfile"
 )
+
+// This file works out what the user has given kstate to replay: Kafka's logs, or a recording. A
+// recording is a journal, which kstate writes as it runs, or a bundle of files collected from a cluster.
 
 // ErrNotAlone reports that a journal or a bundle was given together with other files.
 var ErrNotAlone = errors.New("a journal or a bundle is replayed by itself: give no other file")
 
 // Open opens a journal or a bundle. It may have been put in another archive, extracted, or supplied
 // through a pipe.
-func Open(from userfile.Source) (*Source, error) {
-	if s, err := openPlainJournal(from); err == nil {
-		return s, nil
+func Open(input userfile.Source) (*Source, error) {
+	if source, err := openPlainJournal(input); err == nil {
+		return source, nil
 	}
 
-	found := newRecordingFiles()
-	if err := userfile.Walk(from, found.add); err != nil {
-		return nil, fmt.Errorf("%s: %w", from.Name, err)
+	recordings := newRecordingFiles()
+	if err := userfile.Walk(input, recordings.add); err != nil {
+		return nil, fmt.Errorf("%s: %w", input.Name, err)
 	}
-	return found.open(from)
-}
-
-// openPlainJournal opens from itself as a journal, without searching it for one.
-func openPlainJournal(from userfile.Source) (*Source, error) {
-	return newJournalSource(from.Name, func() (*journal.Reader, error) {
-		return journal.OpenFiles(resolveLink(from.Name), from.Beside)
-	})
+	return recordings.open(input)
 }
 
 // openAny opens the given files as a journal, a bundle or a set of Kafka logs, depending on their
-// contents. It reads each file only once, because a pipe can't be reread.
-func openAny(ctx context.Context, files []userfile.Source, opt kafkalog.Options, say func(string)) (*Source, error) {
-	if s, err := openPlainJournal(files[0]); err == nil && len(files) == 1 {
-		return s, nil
+// contents. It passes notes about minor problems in the logs to warn.
+func openAny(ctx context.Context, files []userfile.Source, opt kafkalog.Options, warn func(string)) (*Source, error) {
+	if source, err := openPlainJournal(files[0]); err == nil && len(files) == 1 {
+		return source, nil
 	}
 
-	// Parse the files as logs, but set aside those of a journal or bundle. Once such a recording
-	// has turned up, the remaining files don't need to be parsed.
-	found := newRecordingFiles()
-	opt.Divert = func(f *userfile.File) (bool, error) {
-		skip := isRecordingFile(f) || len(found.names()) > 0
-		return skip, found.add(f)
+	// A pipe can't be reread, so one pass both parses the logs and sets aside the files of any
+	// recording. Once a recording has turned up, the remaining files don't need to be parsed.
+	recordings := newRecordingFiles()
+	opt.Divert = func(f *userfile.File) (skipParsing bool, err error) {
+		skipParsing = isRecordingFile(f) || len(recordings.names()) > 0
+		return skipParsing, recordings.add(f)
 	}
 	logs, err := readLogs(ctx, files, opt)
 	if err != nil {
 		return nil, err
 	}
 
-	recordings := found.names()
+	if names := recordings.names(); len(names) > 0 {
+		logs.Close()
+		if len(files) > 1 {
+			return nil, fmt.Errorf("%s: %w", names[0], ErrNotAlone)
+		}
+		return recordings.open(files[0])
+	}
+
+	// Several files can only be meant as logs, even if none has a line with a timestamp.
 	firstLineAt, _ := logs.Extent()
-	looksLikeLogs := firstLineAt != 0 || len(files) > 1
-	if len(recordings) == 0 && looksLikeLogs {
-		return logs.source(ctx, say), nil
+	if firstLineAt != 0 || len(files) > 1 {
+		return logs.source(ctx, warn), nil
 	}
-	logs.Close()
 
-	if len(files) > 1 {
-		return nil, fmt.Errorf("%s: %w", recordings[0], ErrNotAlone)
+	// The one file is neither a recording nor a log. Return the most specific error.
+	defer logs.Close()
+	if recordings.readErr == nil {
+		if err := whyNoLines(logs); err != nil {
+			return nil, err
+		}
 	}
-	if len(recordings) == 0 && found.readErr == nil {
-		found.readErr = whyNoLines(logs)
-	}
-	return found.open(files[0])
+	return recordings.open(files[0]) // fails with the read error, or else with a general one
 }
 
-// whyNoLines returns an error explaining why the logs contain no replayable lines, or nil if there
-// is no specific reason. If they contain a known Kafka error message without a timestamp, the
-// result also explains that message.
-func whyNoLines(logs *parsedLogs) error {
-	explanation := triage.Explain(logs.Untimed)
-	switch {
-	case logs.Unread() != "":
-		return errors.New(logs.Unread())
-	case explanation != "":
-		message := logs.name + " has no line with a time, so it can't be replayed. " + explanation
-		return errors.New(text.Printable(message))
-	case logs.UntimedWarning:
-		return fmt.Errorf("%s has no line with a time: give the log itself", logs.name)
-	}
-	return nil
-}
-
-// HoldsTree reports whether path looks like input for --tree: a tree file, a bundle or pasted tool
-// output. It doesn't open a pipe, because that could block.
-func HoldsTree(path string) bool {
-	from := userfile.Path(path)
-	if !isRegularFile(path) && !from.IsDir() {
-		return false
-	}
-
-	recognized, err := userfile.Parse(TreeOf(from), limit.Tree, paste.Recognizes)
-	return err == nil && recognized
-}
-
-func isRegularFile(path string) bool {
-	info, err := os.Stat(path)
-	return err == nil && info.Mode().IsRegular()
+// openPlainJournal opens input as a journal file, without looking for one inside an archive or a
+// directory. The journal's rotated files are looked up beside it.
+func openPlainJournal(input userfile.Source) (*Source, error) {
+	return newJournalSource(input.Name, func() (*journal.Reader, error) {
+		return journal.OpenFiles(resolveLink(input.Name), input.Beside)
+	})
 }
 
 // resolveLink returns the target of path if it is a symbolic link, and path itself otherwise. A
@@ -121,4 +96,22 @@ func resolveLink(path string) string {
 		return path
 	}
 	return target
+}
+
+// whyNoLines returns an error explaining why the logs contain no replayable lines, or nil if there
+// is no specific reason.
+func whyNoLines(logs *parsedLogs) error {
+	if reason := logs.Unread(); reason != "" {
+		return errors.New(reason)
+	}
+
+	// The user may have pasted a known Kafka error message without its timestamp.
+	if explanation := triage.Explain(logs.Untimed); explanation != "" {
+		message := fmt.Sprintf("%s has no line with a time, so it can't be replayed. %s", logs.name, explanation)
+		return errors.New(text.Printable(message))
+	}
+	if logs.UntimedWarning {
+		return fmt.Errorf("%s has no line with a time: give the log itself", logs.name)
+	}
+	return nil
 }
