@@ -1,7 +1,7 @@
 package replay
 
 import (
-	"cmp"
+	"fmt"
 	"regexp"
 	"strings"
 
@@ -11,153 +11,102 @@ import (
 )
 
 // This file reads and applies the ISR changes that are logged without the partition's full state.
-// Every release logs them in the leader's server.log, and Kafka 2.7 to 3.2 also in controller.log.
-// A leader logs a change first as a proposal, whose outcome is tracked in logs_isr_proposals.go.
+// A leader logs a proposal in its server.log, and then usually the outcome: a write or a failure.
+//
+//	[Partition orders-0 broker=1] Shrinking ISR from 1,2,3 to 1,2
+//	[Partition orders-0 broker=1] ISR updated to 1,2 and version updated to 7
+//
+// Kafka 2.7 to 3.2 also log the write in controller.log. See logs_isr_proposals.go for how a
+// proposal is kept until its outcome is known.
 
 var (
 	// leaderPrefix matches the start of a leader's line, and captures the partition and the broker.
 	leaderPrefix = regexp.MustCompile(`^\[?Partition ` + logtext.PartitionName + `(?: broker=| on broker )(\d+)[\]:] *`)
-	// isrProposed captures the old and the new ISR.
+
+	// isrProposed matches a proposal, and captures the old and the new ISR.
 	isrProposed = regexp.MustCompile(`^(?:Shrinking|Expanding) ISR (?:for partition \S+ )?from ([\d,]+) to ([\d,]+)`)
-	// isrWritten captures the new ISR and the new partition epoch.
+
+	// isrWritten matches a write, and captures the new ISR and the new partition epoch. Depending on
+	// the release, the epoch is called "version" or "zkVersion".
 	isrWritten = regexp.MustCompile(`^ISR updated (?:from AlterIsr )?to \[?([\d,]+)\]? .*ersion updated to \[?(\d+)`)
 )
 
-// staleVersion is part of the message that a leader logs when ZooKeeper rejects its write.
-const staleVersion = "not equal to that in zookeeper"
-
-// isRejection reports whether text is a leader's log message saying that the controller didn't apply
-// an ISR change. Kafka: Partition.handleAlterPartitionError.
-func isRejection(text string) bool {
-	return strings.HasPrefix(text, "Failed to update ISR") ||
-		strings.HasPrefix(text, "Failed to alter partition") ||
-		strings.HasPrefix(text, "Failed to enqueue")
-}
-
-// leadership returns tp's leader and ISR as found in the logs. Unlike the exported Leadership method, it also
-// works if the logs show an ISR but no leader. A model.View can't represent that case.
-func (k *logCluster) leadership(tp model.TopicPartition) *model.LeaderIsrAndControllerEpoch {
-	return cmp.Or(k.Leadership(tp), k.isrOnly[tp])
-}
-
-// isrUpdated handles the controller's line "ISR for partition t-0 updated to [1,2] and zkVersion
-// updated to [7]".
-func (k *logCluster) isrUpdated(_ string, m []string) {
-	change := k.newISRChange(logtext.Partition(m[1]), unnamedLeader)
-	change.setWritten(m[2], m[3])
-	change.adoptAnnouncement(k.unconfirmed[change.tp])
-	k.applyISRChange(change)
-}
-
-// newISRChange starts a change to tp's ISR from the current line.
-func (k *logCluster) newISRChange(tp model.TopicPartition, leader int32) *isrChange {
-	return &isrChange{entry: k.entry, line: k.line, tp: tp, leader: leader, partitionEpoch: notLogged}
-}
-
-// readLeaderLine handles a leader's log line about an ISR change and reports whether it consumed
-// the line. For the controller's rejection, if logged at WARN or above, it returns false so that the
-// caller also treats the line as an ordinary failure.
+// readLeaderLine handles text if it is a leader's line about an ISR change. It reports whether the
+// line needs no further handling.
 func (k *logCluster) readLeaderLine(text string) (consumed bool) {
 	// Avoid running the regexp on most lines.
 	if !strings.HasPrefix(strings.TrimPrefix(text, "["), "Partition ") {
 		return false
 	}
-	prefix := leaderPrefix.FindStringSubmatch(text)
-	if prefix == nil {
+	m := leaderPrefix.FindStringSubmatch(text)
+	if m == nil {
 		return false
 	}
 
-	partition, leader := prefix[1], prefix[2]
-	message := text[len(prefix[0]):]
-	k.entry.Who = "broker " + leader
-	change := k.newISRChange(logtext.Partition(partition), logtext.Number(leader))
+	prefix, partition, broker := m[0], m[1], m[2]
+	k.entry.Who = "broker " + broker
+	return k.readLeaderMessage(logtext.Partition(partition), logtext.Number(broker), text[len(prefix):])
+}
 
+// readLeaderMessage is readLeaderLine for the part of the line after its prefix.
+func (k *logCluster) readLeaderMessage(tp model.TopicPartition, leader int32, message string) (consumed bool) {
 	if m := isrProposed.FindStringSubmatch(message); m != nil {
-		change.from = logtext.Numbers(m[1])
-		change.to = logtext.Numbers(m[2])
-		change.announced = parseAnnouncement(change.from, message[len(m[0]):])
-		k.propose(change)
+		oldISR, newISR, rest := m[1], m[2], message[len(m[0]):]
+		k.addProposal(k.parseISRProposal(tp, leader, oldISR, newISR, rest))
 		return true
 	}
 
 	if m := isrWritten.FindStringSubmatch(message); m != nil {
-		change.setWritten(m[1], m[2])
-		change.adoptAnnouncement(k.resolveProposal(change))
-		k.applyISRChange(change)
+		isr, partitionEpoch := m[1], m[2]
+		write := k.parseISRWrite(tp, leader, isr, partitionEpoch)
+		k.applyISRWrite(write, k.takeProposal(tp, leader))
 		return true
 	}
 
-	if strings.Contains(message, staleVersion) {
-		k.resolveProposal(change)
-		k.triage.NoteStaleVersion(k.line, change.tp)
-		k.remarkOnFailure(change.tp, "ZooKeeper refused a change of the ISR, because somebody else had written the state")
+	if isZooKeeperRejection(message) {
+		k.takeProposal(tp, leader) // discard it
+		k.triage.NoteStaleVersion(k.line, tp)
+		k.emitISRFailure(tp, "ZooKeeper refused a change of the ISR, because somebody else had written the state")
 		return true
 	}
 
-	if isRejection(message) {
-		if proposal := k.resolveProposal(change); proposal != nil {
-			k.remarkOnFailure(change.tp, proposal.describeRequest()+
-				", and the controller did not accept that: the ISR is still "+model.JoinIDs(proposal.from))
+	if isControllerRejection(message) {
+		if proposal := k.takeProposal(tp, leader); proposal != nil {
+			k.emitISRFailure(tp, fmt.Sprintf("%s, and the controller did not accept that: the ISR is still %s",
+				proposal.describeProposal(), model.JoinIDs(proposal.oldISR)))
 		}
+		// A warning or an error must also be handled like any other logged failure.
 		return k.line.Level < model.Warn
 	}
 	return false
 }
 
-// remarkOnFailure emits a remark about tp and flags it as a failure so that it also appears in the
-// partition's leadership history.
-func (k *logCluster) remarkOnFailure(tp model.TopicPartition, text string) {
-	what := tp.String() + ": " + text
-	k.entry.failure = &triage.Failure{Logged: what, Partition: tp, What: what, Meaning: what}
-	k.remark(what)
+// isZooKeeperRejection reports whether a leader's message says that its ISR change had a stale znode version.
+func isZooKeeperRejection(message string) bool {
+	return strings.Contains(message, "not equal to that in zookeeper")
 }
 
-// applyISRChange emits a record for the change and updates the partition, unless the change is outdated.
-func (k *logCluster) applyISRChange(change *isrChange) {
-	tp := change.tp
-	known := k.leadership(tp)
-	updated := change.stateAfter(known)
-	if updated == nil || k.isGone(tp.Topic) {
-		return
-	}
-
-	// The same change may be logged again, perhaps this time with its partition epoch.
-	isRepeat := known != nil && updated.Leader == known.Leader && sameMembers(updated.ISR, known.ISR)
-	if isRepeat {
-		updated.ISR = known.ISR
-	} else {
-		k.reportISRChange(change, known, updated)
-	}
-
-	k.ensurePartition(tp, updated.ISR...)
-	if updated.Leader == unnamedLeader {
-		k.isrOnly[tp] = updated
-		return
-	}
-
-	k.PutLeadership(tp, updated)
-	if !k.IsQueued(tp.Topic) {
-		k.PutPartitionState(tp, model.OnlinePartition)
-	}
+// isControllerRejection reports whether a leader's message says that the controller didn't apply
+// its ISR change. Kafka: Partition.handleAlterPartitionError.
+func isControllerRejection(message string) bool {
+	return strings.HasPrefix(message, "Failed to update ISR") ||
+		strings.HasPrefix(message, "Failed to alter partition") ||
+		strings.HasPrefix(message, "Failed to enqueue")
 }
 
-// reportISRChange emits a record for the change, and notes it for the summary.
-func (k *logCluster) reportISRChange(change *isrChange, before, after *model.LeaderIsrAndControllerEpoch) {
-	announced := change.announced
-	text := describeLeadershipChange(before, after)
-	if announced != nil {
-		text = announced.describe(before, after)
-	}
+// emitISRFailure emits a remark about an ISR change that didn't take effect. The remark is marked
+// as a failure, so that it also appears in tp's leadership history.
+func (k *logCluster) emitISRFailure(tp model.TopicPartition, description string) {
+	text := tp.String() + ": " + description
+	k.entry.failure = &triage.Failure{Partition: tp, Logged: text, Meaning: text, What: text}
+	k.remark(text)
+}
 
-	entry := change.entry
-	entry.announced = announced
-	entry.Step = &model.Log{Logger: "kafka", Level: model.Info, Text: change.tp.String() + ": " + text}
-	k.playAndTrackDeletions(k.player, entry)
-
-	if announced != nil {
-		k.triage.NoteISRChange(change.line, change.tp, announced.from, change.to, announced.lagByFollower)
-	} else if before != nil && len(model.Without(before.ISR, change.to)) == 0 {
-		// No member was dropped, so this is an expansion. Newer leaders don't announce those.
-		k.triage.NoteISRChange(change.line, change.tp, before.ISR, change.to, nil)
-	}
+// handleControllerISRWrite handles the controller's line about a write, which doesn't name the leader:
+//
+//	ISR for partition orders-0 updated to [1,2] and zkVersion updated to [7]
+func (k *logCluster) handleControllerISRWrite(_ string, m []string) {
+	tp, isr, partitionEpoch := logtext.Partition(m[1]), m[2], m[3]
+	write := k.parseISRWrite(tp, unnamedLeader, isr, partitionEpoch)
+	k.applyISRWrite(write, k.proposals.unconfirmed[tp])
 }

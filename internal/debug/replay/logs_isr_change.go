@@ -2,9 +2,7 @@ package replay
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
-	"strconv"
 
 	"kstate/internal/logs/kafkalog"
 	"kstate/internal/logs/logtext"
@@ -25,140 +23,113 @@ type isrChange struct {
 	entry Entry
 
 	tp             model.TopicPartition
-	leader         int32         // unnamedLeader in a controller's line
-	from           []int32       // the old ISR; only a proposal has it
-	to             []int32       // the new ISR
+	leader         int32   // unnamedLeader if the controller logged the change
+	oldISR         []int32 // nil in a write
+	newISR         []int32
 	partitionEpoch int32         // after the write; notLogged in a proposal
-	announced      *announcement // nil if the logs don't have the proposal
+	details        *announcement // nil in a write whose proposal isn't in the logs
 }
 
-func (c *isrChange) isProposal() bool { return c.from != nil }
-
-// setWritten sets the result of a completed write from its logged text.
-func (c *isrChange) setWritten(isr, partitionEpoch string) {
-	c.to = logtext.Numbers(isr)
-	c.partitionEpoch = logtext.Number(partitionEpoch)
-}
-
-// adoptAnnouncement copies the details of a proposal, which may be nil, if it asked for c's new ISR.
-func (c *isrChange) adoptAnnouncement(proposal *isrChange) {
-	if proposal != nil && sameMembers(proposal.to, c.to) {
-		c.announced = proposal.announced
+// parseISRProposal returns the proposal in the current line. The text after the new ISR is in rest.
+func (k *logCluster) parseISRProposal(tp model.TopicPartition, leader int32, oldISR, newISR, rest string) *isrChange {
+	oldMembers := logtext.Numbers(oldISR)
+	return &isrChange{
+		line:           k.line,
+		entry:          k.entry,
+		tp:             tp,
+		leader:         leader,
+		oldISR:         oldMembers,
+		newISR:         logtext.Numbers(newISR),
+		partitionEpoch: notLogged,
+		details:        &announcement{oldISR: oldMembers, lagByFollower: parseFollowerLags(rest)},
 	}
 }
 
-// describeRequest describes a proposal in words.
-func (c *isrChange) describeRequest() string {
-	if dropped := model.Without(c.from, c.to); len(dropped) > 0 {
-		return fmt.Sprintf("leader %d asked to drop %s from the ISR", c.leader, model.NameBrokers(dropped))
+// parseISRWrite returns the completed write in the current line.
+func (k *logCluster) parseISRWrite(tp model.TopicPartition, leader int32, isr, partitionEpoch string) *isrChange {
+	return &isrChange{
+		line:           k.line,
+		entry:          k.entry,
+		tp:             tp,
+		leader:         leader,
+		newISR:         logtext.Numbers(isr),
+		partitionEpoch: logtext.Number(partitionEpoch),
 	}
-	return fmt.Sprintf("leader %d asked for the ISR %s", c.leader, model.JoinIDs(c.to))
 }
 
-// stateAfter returns the result of applying c to the last known partition state, which may be nil.
-// It returns nil if c is outdated.
-func (c *isrChange) stateAfter(known *model.LeaderIsrAndControllerEpoch) *model.LeaderIsrAndControllerEpoch {
-	result := c.loggedState()
+func (c *isrChange) isProposal() bool { return c.oldISR != nil }
+
+// isOutdated reports whether the partition's last known state, which may be nil, supersedes c.
+func (c *isrChange) isOutdated(known *model.LeaderIsrAndControllerEpoch) bool {
 	if known == nil {
-		return result
+		return false
 	}
-	if c.partitionEpoch != notLogged && c.partitionEpoch <= known.PartitionEpoch {
-		return nil
-	}
-
-	// If the line doesn't name the leader, assume that the known one stays while it is in the ISR.
-	assumeSameLeader := result.Leader == unnamedLeader && slices.Contains(c.to, known.Leader)
-	if result.Leader != known.Leader && !assumeSameLeader {
-		if c.isProposal() && known.LeaderEpoch != notLogged {
-			// The broker doesn't know yet that it is no longer the leader, so its write will fail.
-			return nil
-		}
-		return result
-	}
-
-	result.Leader = known.Leader
-	result.LeaderEpoch = known.LeaderEpoch
-	result.ControllerEpoch = known.ControllerEpoch
 	if !c.isProposal() {
-		return result
+		return c.partitionEpoch != notLogged && c.partitionEpoch <= known.PartitionEpoch
 	}
 
-	// A proposal has no partition epoch, so its ISRs have to show where it fits in.
-	if sameMembers(c.to, known.ISR) {
-		return nil
+	// A proposal has no partition epoch, so its leader and its ISR have to decide.
+	if c.keepsLeader(known.Leader) {
+		return sameMembers(c.newISR, known.ISR)
 	}
-	if sameMembers(c.from, known.ISR) && known.PartitionEpoch != notLogged {
-		result.PartitionEpoch = known.PartitionEpoch + 1
-	}
-	return result
+
+	// If another leader was logged along with its epoch, the proposing broker doesn't know yet that
+	// it has been replaced. Its write will fail.
+	return known.LeaderEpoch != notLogged
 }
 
-// loggedState returns the partition's new state as far as c alone shows it.
-func (c *isrChange) loggedState() *model.LeaderIsrAndControllerEpoch {
-	// The only member of an ISR must be the leader.
-	leader := c.leader
-	if leader == unnamedLeader && len(c.to) == 1 {
-		leader = c.to[0]
-	}
-
-	return &model.LeaderIsrAndControllerEpoch{
+// stateAfter returns the result of applying c to the partition's last known state, which may be nil.
+func (c *isrChange) stateAfter(known *model.LeaderIsrAndControllerEpoch) *model.LeaderIsrAndControllerEpoch {
+	state := &model.LeaderIsrAndControllerEpoch{
 		ControllerEpoch: notLogged,
 		LeaderAndIsr: model.LeaderAndIsr{
-			Leader:         leader,
+			Leader:         c.impliedLeader(),
 			LeaderEpoch:    notLogged,
-			ISR:            c.to,
+			ISR:            c.newISR,
 			PartitionEpoch: c.partitionEpoch,
 		},
 	}
+	if known == nil || !c.keepsLeader(known.Leader) {
+		return state
+	}
+
+	// Under the same leader, the known state supplies what the line leaves out.
+	state.Leader = known.Leader
+	state.LeaderEpoch = known.LeaderEpoch
+	state.ControllerEpoch = known.ControllerEpoch
+
+	isNextWrite := c.isProposal() && sameMembers(c.oldISR, known.ISR)
+	if isNextWrite && known.PartitionEpoch != notLogged {
+		state.PartitionEpoch = known.PartitionEpoch + 1
+	}
+	return state
 }
 
+// keepsLeader reports whether knownLeader is still the leader after c. If c doesn't show who the
+// leader is, knownLeader is assumed to remain the leader as long as it is in the ISR.
+func (c *isrChange) keepsLeader(knownLeader int32) bool {
+	leader := c.impliedLeader()
+	if leader == knownLeader {
+		return true
+	}
+	return leader == unnamedLeader && slices.Contains(c.newISR, knownLeader)
+}
+
+// impliedLeader returns the leader as far as c alone shows it, or unnamedLeader.
+func (c *isrChange) impliedLeader() int32 {
+	if c.leader == unnamedLeader && len(c.newISR) == 1 {
+		return c.newISR[0] // The only member of an ISR must be the leader.
+	}
+	return c.leader
+}
+
+// describeProposal returns a clause such as "leader 1 asked to drop broker 3 from the ISR".
+func (c *isrChange) describeProposal() string {
+	if dropped := model.Without(c.oldISR, c.newISR); len(dropped) > 0 {
+		return fmt.Sprintf("leader %d asked to drop %s from the ISR", c.leader, model.NameBrokers(dropped))
+	}
+	return fmt.Sprintf("leader %d asked for the ISR %s", c.leader, model.JoinIDs(c.newISR))
+}
+
+// sameMembers reports whether two ISRs have the same brokers, in any order.
 func sameMembers(a, b []int32) bool { return len(a) == len(b) && len(model.Without(a, b)) == 0 }
-
-// An announcement holds the details that a leader logs when it proposes an ISR change.
-type announcement struct {
-	from          []int32         // the old ISR
-	lagByFollower map[int32]int64 // in offsets, for the dropped followers; only newer releases log it
-}
-
-// endOffsets captures either the leader's end offset, or a follower's ID and end offset.
-var endOffsets = regexp.MustCompile(
-	`^\. Leader: \(highWatermark: \d+, endOffset: (\d+)|brokerId: (\d+), endOffset: (\d+)`)
-
-// parseAnnouncement parses the details that follow the ISRs in a proposal. They give the leader's
-// end offset first, and then those of the followers that are out of sync.
-func parseAnnouncement(from []int32, details string) *announcement {
-	a := &announcement{from: from}
-
-	var leaderEnd int64
-	for _, m := range endOffsets.FindAllStringSubmatch(details, -1) {
-		leaderOffset, follower, followerOffset := m[1], m[2], m[3]
-		if leaderOffset != "" {
-			leaderEnd, _ = strconv.ParseInt(leaderOffset, 10, 64)
-			a.lagByFollower = map[int32]int64{}
-			continue
-		}
-
-		followerEnd, _ := strconv.ParseInt(followerOffset, 10, 64)
-		if followerEnd < leaderEnd {
-			a.lagByFollower[logtext.Number(follower)] = leaderEnd - followerEnd
-		}
-	}
-	return a
-}
-
-// describe is like describeLeadershipChange, but adds the lag of each dropped follower if the leader
-// logged it. If the old state is nil, the old ISR is taken from a.
-func (a *announcement) describe(before, after *model.LeaderIsrAndControllerEpoch) string {
-	if before == nil {
-		before = new(*after)
-		before.ISR = a.from
-	}
-
-	text := describeLeadershipChange(before, after)
-	for _, id := range model.Without(a.from, after.ISR) {
-		if lag := a.lagByFollower[id]; lag > 0 {
-			text += fmt.Sprintf("; broker %d dropped out, %d offsets behind", id, lag)
-		}
-	}
-	return text
-}

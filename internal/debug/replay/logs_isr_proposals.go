@@ -1,6 +1,7 @@
 package replay
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -10,25 +11,28 @@ import (
 	"kstate/model/history"
 )
 
-// A leader logs a change before it tries to write it, so the first line is only a proposal:
+// A leader logs an ISR change before it tries to write it, so the first of these lines is only a proposal:
 //
 //	[Partition orders-0 broker=1] Shrinking ISR from 1,2,3 to 1,2
 //	[Partition orders-0 broker=1] ISR updated to 1,2 and version updated to 7
 //
-// A leader whose log has a line of the second kind, or a rejection by the controller, is called
-// confirming. Its proposals take effect only once they are confirmed. Other leaders may run Kafka
-// 2.2 or older, which logs nothing more unless the write fails, or their logs may have been
-// filtered. Their proposals are assumed to have succeeded unless the next relevant line says otherwise.
+// When a proposal takes effect depends on the kind of broker that logged it:
+//
+//   - A confirming broker logs the outcome: somewhere in its log is an "ISR updated" line or a
+//     rejection by the controller. Its proposals take effect only once they are confirmed.
+//   - Any other broker may run Kafka 2.2 or older, which logs nothing more unless the write fails, or
+//     its log may have been filtered. Its proposal is assumed to have succeeded, unless the next line
+//     that playback recognizes reports its failure.
 
 // isrProposals holds the ISR changes that leaders have proposed, until their outcome is known.
 type isrProposals struct {
-	confirming  map[int32]bool                      // the confirming brokers; see noteConfirming
-	unconfirmed map[model.TopicPartition]*isrChange // their latest proposal for each partition
-	assumed     *isrChange                          // another leader's proposal, if it was the last relevant line
+	confirming  map[int32]bool                      // the set of confirming brokers
+	unconfirmed map[model.TopicPartition]*isrChange // each partition's latest proposal by a confirming broker
+	assumed     *isrChange                          // a proposal that is assumed to succeed, or nil
 }
 
-// noteConfirming adds a broker to the given set if the log line shows that the broker logs the
-// outcome of its ISR changes. It is called for each line before playback begins.
+// noteConfirming adds the broker that logged text to the confirming set, if text gives the
+// outcome of an ISR change. It is called for each line before playback begins.
 func noteConfirming(confirming map[int32]bool, text string) {
 	if !strings.HasPrefix(text, "[Partition ") {
 		return
@@ -36,60 +40,66 @@ func noteConfirming(confirming map[int32]bool, text string) {
 
 	prefix, message, _ := strings.Cut(text, "] ")
 	_, broker, hasBroker := strings.Cut(prefix, " broker=")
-	isOutcome := isRejection(message) || strings.HasPrefix(message, "ISR updated ")
-	if hasBroker && isOutcome && len(confirming) < maxAuthors {
+	isOutcome := isControllerRejection(message) || strings.HasPrefix(message, "ISR updated ")
+	hasRoom := len(confirming) < maxAuthors // A corrupt log could name any number of brokers.
+	if hasBroker && isOutcome && hasRoom {
 		confirming[logtext.Number(broker)] = true
 	}
 }
 
-// propose keeps a leader's proposal until its outcome is known.
-func (k *logCluster) propose(proposal *isrChange) {
+// addProposal keeps a leader's proposal until its outcome is known.
+func (k *logCluster) addProposal(proposal *isrChange) {
 	k.applyAssumedChange()
 
-	if k.confirming[proposal.leader] {
-		k.unconfirmed[proposal.tp] = proposal
+	if k.proposals.confirming[proposal.leader] {
+		k.proposals.unconfirmed[proposal.tp] = proposal
 	} else {
-		k.assumed = proposal
+		k.proposals.assumed = proposal
 	}
 }
 
-// resolveProposal removes and returns the proposal with the same partition and leader as the given
-// outcome, or nil if there is none. Any other proposal that is assumed to succeed takes effect.
-func (k *logCluster) resolveProposal(outcome *isrChange) *isrChange {
-	if proposal := k.assumed; proposal != nil && proposal.tp == outcome.tp && proposal.leader == outcome.leader {
-		k.assumed = nil
-		return proposal
+// takeProposal removes and returns the leader's pending proposal for tp, or nil if there is none.
+// It is called when the current line gives that proposal's outcome.
+func (k *logCluster) takeProposal(tp model.TopicPartition, leader int32) *isrChange {
+	if assumed := k.proposals.assumed; assumed != nil && assumed.tp == tp && assumed.leader == leader {
+		k.proposals.assumed = nil
+		return assumed
 	}
+
+	// The line isn't about the assumed proposal, so that one hasn't failed.
 	k.applyAssumedChange()
 
-	if proposal := k.unconfirmed[outcome.tp]; proposal != nil && proposal.leader == outcome.leader {
-		delete(k.unconfirmed, outcome.tp)
-		return proposal
+	if unconfirmed := k.proposals.unconfirmed[tp]; unconfirmed != nil && unconfirmed.leader == leader {
+		delete(k.proposals.unconfirmed, tp)
+		return unconfirmed
 	}
 	return nil
 }
 
-// applyAssumedChange applies the proposal that is assumed to succeed, if there is one. It is called
-// when a later line or the end of the logs shows that no failure followed the proposal.
+// applyAssumedChange applies the proposal that is assumed to succeed, if there is one. It is
+// called when a later line or the end of the logs shows that no failure followed the proposal.
 func (k *logCluster) applyAssumedChange() {
-	if proposal := k.assumed; proposal != nil {
-		k.assumed = nil
-		k.applyISRChange(proposal)
+	if assumed := k.proposals.assumed; assumed != nil {
+		k.proposals.assumed = nil
+		k.applyISRChange(assumed)
 	}
 }
 
-// reportUnconfirmed emits a remark for each proposal that is still unconfirmed when the logs end.
+// reportUnconfirmed emits a remark for each proposal that is still unconfirmed when the
+// logs end, unless its partition has changed or been deleted since.
 func (k *logCluster) reportUnconfirmed() {
-	for _, tp := range slices.SortedFunc(maps.Keys(k.unconfirmed), model.TopicPartition.Compare) {
-		proposal := k.unconfirmed[tp]
-		known := k.leadership(tp)
-		changedSince := known != nil && (known.Leader != proposal.leader || !sameMembers(known.ISR, proposal.from))
+	for _, tp := range slices.SortedFunc(maps.Keys(k.proposals.unconfirmed), model.TopicPartition.Compare) {
+		proposal := k.proposals.unconfirmed[tp]
+		known := k.LoggedLeadership(tp)
+		changedSince := known != nil && (known.Leader != proposal.leader || !sameMembers(known.ISR, proposal.oldISR))
 		if changedSince || k.isGone(tp.Topic) {
 			continue
 		}
 
-		k.entry = Entry{Record: history.Record{At: max(k.player.now, proposal.entry.At)}, Who: proposal.entry.Who}
-		k.remarkOnFailure(tp, proposal.describeRequest()+" at "+k.extent.Clock(proposal.entry.At)+
-			", and the logs do not show that the controller accepted that")
+		// The remark comes after both the proposal and everything that has been emitted.
+		proposedAt := proposal.entry.At
+		k.entry = Entry{Record: history.Record{At: max(k.player.now, proposedAt)}, Who: proposal.entry.Who}
+		k.emitISRFailure(tp, fmt.Sprintf("%s at %s, and the logs do not show that the controller accepted that",
+			proposal.describeProposal(), k.extent.Clock(proposedAt)))
 	}
 }

@@ -1,6 +1,7 @@
 package replay
 
 import (
+	"cmp"
 	"strings"
 
 	"kstate/internal/logs/kafkalog"
@@ -10,18 +11,19 @@ import (
 	"kstate/model/history"
 )
 
-// A logCluster reconstructs a cluster's state from the logs of Kafka 0.11 to 3.9, and emits an entry
-// for each line of interest. It offers each line to three readers in turn:
+// A logCluster reconstructs a cluster's state from the logs of Kafka 0.11 to 3.9, and emits an Entry
+// to its player for each line of interest. It offers each line to three readers in turn:
 //
 //  1. readLeaderLine takes a leader's lines about ISR changes.
 //  2. A triage.Reader takes failures and the lines about broker lifecycles. It also builds the summary.
 //  3. lineRules takes the lines about states, elections, deletions and reassignments.
 type logCluster struct {
-	*partialCluster
+	*partialCluster // the state that the logs have shown so far
+
 	player  *Player
 	triage  *triage.Reader
-	extent  triage.Extent // the time that both the logs and the requested range cover
-	authors authorCache
+	extent  triage.Extent // the time span that both the logs and the requested range cover
+	authors authorCache   // parses prefixes such as "[Controller id=1 epoch=3] "
 
 	// The line that is being read, and the template for any entries that it produces.
 	line  *kafkalog.Line
@@ -29,18 +31,20 @@ type logCluster struct {
 
 	// Which kinds of logs have been seen so far.
 	hasStateChangeLog bool
-	hasControllerLog  map[string]bool // by the controller's Entry.Who
+	hasControllerLog  map[string]bool // by author, such as "controller 1"
 
-	// What the partialCluster can't hold. Times are Unix milliseconds.
-	isrProposals
-	deleted        map[string]bool                // deleted topics, whose leader epochs may restart at 0
-	changedAt      map[model.TopicPartition]int64 // when each partition's state last changed
-	unreachedSince map[link]int64                 // when each failing connection first failed
+	// State that the cluster model has no place for. Times are Unix milliseconds.
+	proposals    isrProposals                   // the ISR changes whose outcome isn't known yet
+	deleted      map[string]bool                // deleted topics, whose leader epochs may restart at 0
+	changedAt    map[model.TopicPartition]int64 // when each partition's leader and ISR were last set
+	failingSince map[link]int64                 // when a controller first failed to reach a broker
 
 	// isrOnly holds the state of partitions for which an ISR was logged, but no leader.
 	isrOnly map[model.TopicPartition]*model.LeaderIsrAndControllerEpoch
 }
 
+// newLogCluster returns an empty cluster that emits to p. The confirming set holds the brokers that
+// log the outcome of their ISR changes.
 func newLogCluster(p *Player, extent triage.Extent, confirming map[int32]bool) *logCluster {
 	k := &logCluster{
 		partialCluster:   newPartialCluster(),
@@ -48,32 +52,26 @@ func newLogCluster(p *Player, extent triage.Extent, confirming map[int32]bool) *
 		extent:           extent,
 		authors:          authorCache{},
 		hasControllerLog: map[string]bool{},
-		isrProposals:     isrProposals{confirming: confirming, unconfirmed: map[model.TopicPartition]*isrChange{}},
+		proposals:        isrProposals{confirming: confirming, unconfirmed: map[model.TopicPartition]*isrChange{}},
 		deleted:          map[string]bool{},
 		changedAt:        map[model.TopicPartition]int64{},
-		unreachedSince:   map[link]int64{},
+		failingSince:     map[link]int64{},
 		isrOnly:          map[model.TopicPartition]*model.LeaderIsrAndControllerEpoch{},
 	}
 	k.triage = triage.NewReader(k, p.from)
 	return k
 }
 
-// LoggedLeadership implements triage.Cluster.
-func (k *logCluster) LoggedLeadership(tp model.TopicPartition) *model.LeaderIsrAndControllerEpoch {
-	return k.leadership(tp)
-}
-
-// isGone reports whether topic has been deleted and not created again.
-func (k *logCluster) isGone(topic string) bool { return k.deleted[topic] && !k.KnowsTopic(topic) }
-
-// read processes the next log line. If an ISR change is assumed to succeed (see isrProposals), read
-// applies it before any relevant line other than that change's own outcome.
+// read processes the next log line.
+//
+// Some leaders log the outcome of an ISR change only if it fails. Such a change is held back until
+// the next recognized line, which is why read calls applyAssumedChange before it acts on one.
 func (k *logCluster) read(line *kafkalog.Line) {
 	k.line = line
 	k.entry = Entry{Record: history.Record{At: line.At}}
 	if k.player.isPastEnd(line.At) {
 		k.applyAssumedChange()
-		k.player.emit(k.entry) // stops playback
+		k.player.emit(k.entry) // An entry past the end stops playback.
 		return
 	}
 
@@ -88,50 +86,53 @@ func (k *logCluster) read(line *kafkalog.Line) {
 	if author := k.authors.parse(text); author != nil {
 		text = text[author.prefixLength:]
 		k.entry.Who = author.who
-		k.noteKindOfLog(author, text)
-		k.noteControllerEpoch(author)
+		k.recordKindOfLog(author, text)
+		k.updateController(author)
 	}
 
-	if reading, consumed := k.triage.Read(line, text); consumed {
+	if result, consumed := k.triage.Read(line, text); consumed {
 		k.applyAssumedChange()
-		k.emitReading(reading)
+		k.emitTriageResult(result)
 		return
 	}
 
-	if rule, m := lineRules.Match(text); rule != nil {
+	if rule, submatches := lineRules.Match(text); rule != nil {
 		k.applyAssumedChange()
-		rule.Read(k, text, m)
+		rule.Read(k, text, submatches)
 	}
 }
 
-// noteKindOfLog records which of Kafka's logs a line is from, judging by its author.
-func (k *logCluster) noteKindOfLog(a *author, message string) {
-	switch {
-	case a.isBroker || a.hasControllerEpoch():
+// recordKindOfLog records which of Kafka's logs a line is from, judging by its prefix. The prefixes
+// in state-change.log name a broker, or a controller and its epoch. Those in controller.log have no epoch.
+func (k *logCluster) recordKindOfLog(a *author, message string) {
+	if a.isBroker || a.hasControllerEpoch() {
 		k.hasStateChangeLog = true
-	case strings.HasPrefix(message, "targetBrokerId="):
-		// The controller's network client logs this to server.log.
-	case len(k.hasControllerLog) < maxAuthors:
+		return
+	}
+
+	// The controller's network client uses a controller's prefix too, but writes to server.log.
+	isFromServerLog := strings.HasPrefix(message, "targetBrokerId=")
+	if !isFromServerLog && len(k.hasControllerLog) < maxAuthors {
 		k.hasControllerLog[a.who] = true
 	}
 }
 
-// noteControllerEpoch makes a line's author the current controller, unless a newer one is known.
-func (k *logCluster) noteControllerEpoch(a *author) {
+// updateController makes a line's author the current controller, if the line gives its controller
+// epoch and no later epoch is known.
+func (k *logCluster) updateController(a *author) {
 	if a.hasControllerEpoch() && a.controller.Epoch >= k.controller.Epoch {
 		k.controller = a.controller
 		k.triage.NoteEpoch(k.line, a.controller.Epoch)
 	}
 }
 
-// emitReading emits a record for each remark that the triage package produced for the current log
-// line. If the line reports a failure, it emits a record for that too.
-func (k *logCluster) emitReading(reading triage.Reading) {
-	for _, text := range reading.Remarks {
+// emitTriageResult emits the remarks and the failure, if any, that triage found in the current line.
+func (k *logCluster) emitTriageResult(result triage.Reading) {
+	for _, text := range result.Remarks {
 		k.remark(text)
 	}
 
-	failure := reading.Failure
+	failure := result.Failure
 	if failure == nil {
 		return
 	}
@@ -139,13 +140,14 @@ func (k *logCluster) emitReading(reading triage.Reading) {
 		k.ensurePartition(failure.Partition)
 		k.PutPartitionState(failure.Partition, model.OfflinePartition)
 	}
-	k.noteUnreached(failure.Logged)
+	k.trackFailingLink(failure.Logged)
 
 	k.entry.failure = failure
 	k.playStep(&model.Log{Logger: "kafka", Level: failure.Level, Text: failure.What})
 }
 
-// playStep emits and applies a step for the current line. It ignores a nil step.
+// playStep emits an entry for step, such as a state transition, and applies the step to the
+// cluster. It ignores a nil step.
 func (k *logCluster) playStep(step model.Step) {
 	if step == nil {
 		return
@@ -156,9 +158,23 @@ func (k *logCluster) playStep(step model.Step) {
 	k.playAndTrackDeletions(k.player, e)
 }
 
-// remark emits text as a note for the current line, shortened and with any secrets masked.
+// remark emits an entry that only shows text, shortened and with any secrets masked.
 func (k *logCluster) remark(text string) {
 	e := k.entry
 	e.Input = &model.Remarked{Text: logtext.Shown(text)}
 	k.player.emit(e)
 }
+
+// LoggedLeadership returns tp's leader and ISR, or nil if the logs haven't shown them. Unlike
+// Leadership, it also returns an ISR whose leader wasn't logged. It implements triage.Cluster.
+func (k *logCluster) LoggedLeadership(tp model.TopicPartition) *model.LeaderIsrAndControllerEpoch {
+	return cmp.Or(k.Leadership(tp), k.isrOnly[tp])
+}
+
+// leadership implements clusterState.
+func (k *logCluster) leadership(tp model.TopicPartition) *model.LeaderIsrAndControllerEpoch {
+	return k.LoggedLeadership(tp)
+}
+
+// isGone reports whether topic has been deleted and not created again.
+func (k *logCluster) isGone(topic string) bool { return k.deleted[topic] && !k.KnowsTopic(topic) }

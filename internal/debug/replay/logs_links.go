@@ -20,8 +20,11 @@ import (
 // A link is a controller's connection to a broker.
 type link struct{ controller, broker int32 }
 
-// linkLine matches a line about a failed or a successful connection. It captures the IDs of the
-// controller and the broker.
+// linkLine captures the IDs of the controller and the broker in these three lines:
+//
+//	Controller 1's connection to broker k2:9092 (id: 2 rack: null) was unsuccessful
+//	Controller 1 connected to k2:9092 (id: 2 rack: null) for sending state change requests
+//	Controller 1 epoch 6 fails to send request ... to broker k2:9092 (id: 2 rack: null)
 var linkLine = regexp.MustCompile(
 	`Controller (\d+)(?:'s connection to broker| connected to| epoch \d+ fails to send .* to broker) \S+ \(id: (\d+) `)
 
@@ -39,37 +42,38 @@ func parseLink(text string) (link, bool) {
 	return link{controller: logtext.Number(m[1]), broker: logtext.Number(m[2])}, true
 }
 
-// noteUnreached records when a controller first warned that it couldn't reach a broker. It ignores
-// any other warning.
-func (k *logCluster) noteUnreached(warning string) {
-	if l, ok := parseLink(warning); ok && k.unreachedSince[l] == 0 {
-		k.unreachedSince[l] = k.entry.At
+// trackFailingLink records when a controller first warned that it couldn't reach a broker. It
+// ignores any other warning.
+func (k *logCluster) trackFailingLink(warning string) {
+	if l, ok := parseLink(warning); ok && k.failingSince[l] == 0 {
+		k.failingSince[l] = k.entry.At
 	}
 }
 
-// brokerReached handles the line about a successful connection. It emits a remark if that ends an
+// handleBrokerConnected handles the line about a successful connection. It emits a remark if that ends an
 // earlier warning.
-func (k *logCluster) brokerReached(text string, _ []string) {
+func (k *logCluster) handleBrokerConnected(text string, _ []string) {
 	l, ok := parseLink(text)
-	if !ok || k.unreachedSince[l] == 0 {
+	if !ok || k.failingSince[l] == 0 {
 		return
 	}
 
-	took := time.Duration(k.entry.At-k.unreachedSince[l]) * time.Millisecond
-	delete(k.unreachedSince, l)
+	failedFor := time.Duration(k.entry.At-k.failingSince[l]) * time.Millisecond
+	delete(k.failingSince, l)
 	k.triage.NoteReached(k.line, l.broker)
-	k.remark(fmt.Sprintf("controller %d reached broker %d after %v, so that warning is over", l.controller, l.broker, took))
+	k.remark(fmt.Sprintf("controller %d reached broker %d after %v, so that warning is over",
+		l.controller, l.broker, failedFor))
 }
 
 // forgetUnreached stops tracking the failed connections that their controller no longer retries.
 func (k *logCluster) forgetUnreached(isAbandoned func(link) bool) {
-	maps.DeleteFunc(k.unreachedSince, func(l link, _ int64) bool { return isAbandoned(l) })
+	maps.DeleteFunc(k.failingSince, func(l link, _ int64) bool { return isAbandoned(l) })
 }
 
-// reportUnreached emits a remark for each broker that a controller still hadn't reached when the logs end.
+// reportUnreached emits a remark for each connection that is still failing when the logs end.
 func (k *logCluster) reportUnreached() {
 	k.entry = Entry{Record: history.Record{At: k.player.now}}
-	for _, l := range slices.SortedFunc(maps.Keys(k.unreachedSince), compareLinks) {
+	for _, l := range slices.SortedFunc(maps.Keys(k.failingSince), compareLinks) {
 		k.remark(fmt.Sprintf("the logs end, and do not show that controller %d reached broker %d after its warning",
 			l.controller, l.broker))
 	}

@@ -91,9 +91,9 @@ var lineRules = logtext.NewRules([]logtext.Rule[*logCluster]{
 	rule("Topics not in preferred replica for broker ", regex(`^\d+ \w*\((.+)`),
 		(*logCluster).replicasListed),
 	rule("ISR for partition ", regex(`^`+partitionGroup+` updated to \[([\d,]+)\] and zkVersion updated to \[(\d+)`),
-		(*logCluster).isrUpdated),
+		(*logCluster).handleControllerISRWrite),
 	rule(" for sending state change requests", regex(`^`),
-		(*logCluster).brokerReached),
+		(*logCluster).handleBrokerConnected),
 	rule("esigned", regex(`^(?: as the controller)?$`),
 		(*logCluster).resigned),
 
