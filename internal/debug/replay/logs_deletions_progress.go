@@ -1,6 +1,7 @@
 package replay
 
 import (
+	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -10,21 +11,27 @@ import (
 )
 
 // This file follows the progress of a queued topic deletion through the logs. A deletion halts when
-// the controller marks its topic as ineligible, and resumes when the obstacle is gone. Triage's record
-// of the deletion keeps whether it is halted, why, and which brokers it waits for. The methods that
-// take a line's text and its submatches are handlers of lineRules. Kafka: TopicDeletionManager.
+// the controller marks its topic as ineligible, and resumes when the obstacle is gone.
+//
+// For the summary, each unfinished deletion has a record of whether it is halted, why, and which
+// brokers it waits for. queueDeletion returns that record, and queues the topic if necessary.
+//
+// Each handler gets a line's text, and in m the submatches of the line's pattern in lineRules.
+// Kafka: TopicDeletionManager.
 
-// ineligibleListed handles the "List of topics ineligible for deletion" line. The list includes
+// handleIneligibleTopics handles "List of topics ineligible for deletion: a,b". The list includes
 // every topic with an offline replica or a reassignment, even if its deletion wasn't requested.
-func (k *logCluster) ineligibleListed(text string, m []string) {
+func (k *logCluster) handleIneligibleTopics(text string, m []string) {
 	ineligible := topicList(m[1])
 	if ineligible != "" {
 		k.remark(text)
 	}
 
-	// A topic that isn't listed can't have a reassignment.
+	// A topic that is being reassigned would be listed, so the reassignments of other topics are over.
 	listed := ineligible.set()
-	k.triage.EndMoves(func(tp model.TopicPartition) bool { return ineligible.isComplete() && !listed[tp.Topic] })
+	if ineligible.isComplete() {
+		k.triage.EndMoves(func(tp model.TopicPartition) bool { return !listed[tp.Topic] })
+	}
 
 	for topic := range listed {
 		if k.IsQueued(topic) {
@@ -35,15 +42,15 @@ func (k *logCluster) ineligibleListed(text string, m []string) {
 	}
 }
 
-// haltReasons maps the first word of a logged reason to its meaning. Old releases log no reason.
+// haltReasons maps the first word after "due to" to the reason for a halt. Old releases log no reason.
 var haltReasons = map[string]model.IneligibleReason{
 	"offline": model.OfflineReplicas,
 	"replica": model.ReplicaDeletionFailed,
 	"topic":   model.ReassignmentInProgress,
 }
 
-// deletionsHalted handles "Halted deletion of topics a,b due to offline replicas" and the like.
-func (k *logCluster) deletionsHalted(text string, m []string) {
+// handleDeletionsHalted handles "Halted deletion of topics a,b due to offline replicas".
+func (k *logCluster) handleDeletionsHalted(text string, m []string) {
 	topics := topicList(m[1])
 	reason := haltReasons[m[2]]
 	k.remark(text)
@@ -58,33 +65,37 @@ func (k *logCluster) deletionsHalted(text string, m []string) {
 	}
 }
 
-// deletionPostponed handles the "Not retrying deletion" line, which may be the only sign of a
-// deletion requested before the log begins. The line doesn't say why the topic is ineligible.
-func (k *logCluster) deletionPostponed(_ string, m []string) {
+// handleDeletionPostponed handles "Not retrying deletion of topic t", which may be the only sign
+// of a deletion requested before the log begins. The line doesn't say why the topic is ineligible.
+func (k *logCluster) handleDeletionPostponed(_ string, m []string) {
 	topic := m[1]
-	k.remark("the deletion of " + topic + " is put off, because the topic is marked as ineligible: " +
-		"a replica is offline or was not deleted, or a partition is being reassigned")
+	k.remark(fmt.Sprintf("the deletion of %s is put off, because the topic is marked as ineligible: "+
+		"a replica is offline or was not deleted, or a partition is being reassigned", topic))
 	k.queueDeletion(topic).Halted = true
 }
 
-// These capture a replica's topic and broker.
+// These capture a replica's topic and broker. offlineReplica also requires a state that blocks a
+// deletion, as in "[Topic=t,Partition=0,Replica=2] -> OfflineReplica".
 var (
 	namedReplica   = regexp.MustCompile(`\[Topic=([\w.-]+),Partition=\d+,Replica=(\d+)\]`)
 	offlineReplica = regexp.MustCompile(namedReplica.String() + ` -> (?:OfflineReplica|ReplicaDeletionIneligible)`)
 )
 
-// replicasNotDeleted handles the lines that list replicas that are dead or couldn't be deleted.
-func (k *logCluster) replicasNotDeleted(text string, _ []string) {
+// handleUndeletedReplicas handles the lines that list the replicas that block a deletion:
+//
+//	Dead Replicas ([Topic=t,Partition=0,Replica=2]) found for topic t
+//	Deletion failed for replicas [Topic=t,Partition=0,Replica=2] ...
+func (k *logCluster) handleUndeletedReplicas(text string, _ []string) {
 	for _, replica := range namedReplica.FindAllStringSubmatch(text, -1) {
 		topic, broker := replica[1], logtext.Number(replica[2])
 		k.haltDeletion(topic, broker)
 	}
 }
 
-// replicaStatesListed handles the line in which a new controller lists the initial replica states.
-// No other line shows which replicas are blocking a deletion that an earlier controller started.
+// handleInitialReplicaStates handles a new controller's "Started replica state machine with initial
+// state". No other line shows which replicas block a deletion that an earlier controller started.
 // Kafka: ReplicaStateMachine.startup.
-func (k *logCluster) replicaStatesListed(text string, _ []string) {
+func (k *logCluster) handleInitialReplicaStates(text string, _ []string) {
 	for _, replica := range offlineReplica.FindAllStringSubmatch(text, -1) {
 		topic, broker := replica[1], logtext.Number(replica[2])
 		if k.triage.IsPendingDeletion(topic) {
@@ -93,30 +104,17 @@ func (k *logCluster) replicaStatesListed(text string, _ []string) {
 	}
 }
 
-// haltDeletion records that a topic's deletion is blocked by the given broker.
-func (k *logCluster) haltDeletion(topic string, broker int32) {
-	deletion := k.queueDeletion(topic)
-
-	// Until now, Awaited has listed the brokers that were still at work, not those that block.
-	if !deletion.Halted {
-		deletion.Halted = true
-		deletion.Awaited = nil
-	}
-	if !slices.Contains(deletion.Awaited, broker) {
-		deletion.Awaited = append(deletion.Awaited, broker)
-	}
-}
-
-// deletionRetried handles both forms of the line about a retry. Each lists the replicas that remain.
-func (k *logCluster) deletionRetried(text string, m []string) {
+// handleDeletionRetry handles "Retrying delete topic for topic t" and "Retrying deletion of topic t".
+// Both go on to list the replicas that remain. Only the first is shown.
+func (k *logCluster) handleDeletionRetry(text string, m []string) {
 	if strings.Contains(text, "Retrying delete topic") {
 		k.remark(text)
 	}
-	k.replicasNotDeleted(text, m)
+	k.handleUndeletedReplicas(text, m)
 }
 
-// deletionInProgress handles "Deletion for replicas 1,2 for partition t-0 of topic t in progress".
-func (k *logCluster) deletionInProgress(_ string, m []string) {
+// handleDeletionInProgress handles "Deletion for replicas 1,2 for partition t-0 of topic t in progress".
+func (k *logCluster) handleDeletionInProgress(_ string, m []string) {
 	brokers, topic := m[1], m[2]
 	deletion := k.queueDeletion(topic)
 	if !deletion.Halted {
@@ -124,8 +122,8 @@ func (k *logCluster) deletionInProgress(_ string, m []string) {
 	}
 }
 
-// deletionResumed handles "Deletion of topic t (re)started".
-func (k *logCluster) deletionResumed(_ string, m []string) {
+// handleDeletionResumed handles "Deletion of topic t (re)started".
+func (k *logCluster) handleDeletionResumed(_ string, m []string) {
 	topic := m[1]
 	deletion := k.queueDeletion(topic)
 	deletion.Halted = false
@@ -134,17 +132,40 @@ func (k *logCluster) deletionResumed(_ string, m []string) {
 	deletion.Resumed = k.line.At
 }
 
-// followReplicaDeletion tracks a topic deletion from a replica's new state. This is needed when a
-// TRACE-level state-change.log is supplied without its controller.log.
+// followReplicaDeletion updates the record of a topic's deletion after one of its replicas has
+// entered the given state.
 func (k *logCluster) followReplicaDeletion(topic string, broker int32, state string) {
-	switch {
-	case !k.IsQueued(topic):
+	// The transition may have completed the deletion.
+	if !k.IsQueued(topic) {
 		k.triage.EndDeletion(topic)
-	case k.hasControllerLog[k.entry.Who]:
-		// The other handlers get the same facts from controller.log.
-	case state == model.ReplicaDeletionIneligible.String():
+		return
+	}
+
+	// The handlers above get the same facts from controller.log. The states are needed only if a
+	// TRACE-level state-change.log is supplied without it.
+	if k.hasControllerLog[k.entry.Who] {
+		return
+	}
+
+	switch state {
+	case model.ReplicaDeletionIneligible.String():
 		k.haltDeletion(topic, broker)
-	case state == model.ReplicaDeletionStarted.String():
+	case model.ReplicaDeletionStarted.String():
 		k.queueDeletion(topic)
+	}
+}
+
+// haltDeletion records that a topic's deletion is blocked by the given broker.
+func (k *logCluster) haltDeletion(topic string, broker int32) {
+	deletion := k.queueDeletion(topic)
+
+	// Awaited changes its meaning when a deletion halts: from the brokers that are still deleting
+	// their replicas to the brokers that block the deletion.
+	if !deletion.Halted {
+		deletion.Halted = true
+		deletion.Awaited = nil
+	}
+	if !slices.Contains(deletion.Awaited, broker) {
+		deletion.Awaited = append(deletion.Awaited, broker)
 	}
 }

@@ -12,9 +12,9 @@ import (
 // The controller and every broker log the same state at slightly different times, so a logged state
 // is applied only if it is newer than the known one.
 
-// leadershipLogged handles any other line that names a partition and may contain its state, such as
-// one about a LeaderAndIsr or UpdateMetadata request.
-func (k *logCluster) leadershipLogged(text string, m []string) {
+// handlePartitionState handles a line that names a partition and may contain its state, such as
+// one about a LeaderAndIsr or UpdateMetadata request. The partition's name is in m[1].
+func (k *logCluster) handlePartitionState(text string, m []string) {
 	tp := logtext.Partition(m[1])
 	fields := fieldsIn(text)
 	logged := fields.leadership()
@@ -22,49 +22,54 @@ func (k *logCluster) leadershipLogged(text string, m []string) {
 		return
 	}
 
-	switch {
-	case logged.Leader <= model.LeaderDuringDelete:
+	// UpdateMetadata marks the partitions of a deleted topic with the leader -2.
+	if logged.Leader <= model.LeaderDuringDelete {
 		k.deleted[tp.Topic] = true
 		return
-	case k.deleted[tp.Topic] && logged.LeaderEpoch == 0 && !k.IsQueued(tp.Topic):
-		// The topic has been created again.
+	}
+
+	// A deleted topic that starts over at epoch 0 has been created again.
+	if k.deleted[tp.Topic] && logged.LeaderEpoch == 0 && !k.IsQueued(tp.Topic) {
 		delete(k.deleted, tp.Topic)
 		k.DropTopic(tp.Topic)
-	case k.isGone(tp.Topic):
+	}
+	if k.isGone(tp.Topic) {
 		return
 	}
 
 	known := k.Leadership(tp)
 	if known != nil && k.wasRecreated(tp, logged, known) {
-		known = nil
+		known = nil // That was the state of an earlier partition with the same name.
 	}
 
-	if isNewer(logged, known) {
+	if isNewerState(logged, known) {
 		if k.controllerRelaysISR(text, known, logged) {
-			k.entry.Who = "seen by " + k.entry.Who
+			k.entry.Who = "seen by " + k.entry.Who // as in "seen by controller 1"
 		}
 		k.changeLeadership(tp, known, logged)
 	}
 
-	isOutdated := known != nil && isNewer(known, logged)
+	// Even a line that only repeats the known state may be the first to list the replicas.
+	isOutdated := known != nil && isNewerState(known, logged)
 	if !isOutdated && !k.IsQueued(tp.Topic) {
-		k.assign(tp, fields.replicas())
+		k.updateReplicas(tp, fields.replicas())
 	}
 }
 
-// controllerRelaysISR reports whether the current line is the controller's, but shows a change that
-// the partition's leader made, possibly long before. Such a change keeps the leader epoch.
+// controllerRelaysISR reports whether the current line is the controller's, but shows an ISR change
+// that the partition's leader made, possibly long before. Such a change keeps the leader epoch.
 func (k *logCluster) controllerRelaysISR(text string, before, after *model.LeaderIsrAndControllerEpoch) bool {
-	return before != nil && after.LeaderEpoch == before.LeaderEpoch &&
-		strings.HasPrefix(k.entry.Who, "controller") &&
-		!strings.HasPrefix(text, "ISR for") // With that line, the controller logs its own write.
+	sameLeaderEpoch := before != nil && after.LeaderEpoch == before.LeaderEpoch
+	loggedByController := strings.HasPrefix(k.entry.Who, "controller")
+	isControllersOwnWrite := strings.HasPrefix(text, "ISR for")
+	return sameLeaderEpoch && loggedByController && !isControllersOwnWrite
 }
 
-// changeLeadership emits a record for a partition's new leader and ISR, and stores them.
+// changeLeadership emits an entry for a partition's new leader and ISR, and stores them.
 func (k *logCluster) changeLeadership(tp model.TopicPartition, before, after *model.LeaderIsrAndControllerEpoch) {
 	text := tp.String() + ": " + describeLeadershipChange(before, after)
 	k.playStep(&model.Log{Logger: "kafka", Level: model.Info, Text: text})
-	k.noteIfUnclean(tp, before, after)
+	k.recordIfUnclean(tp, before, after)
 
 	k.ensurePartition(tp, after.ISR...)
 	k.PutLeadership(tp, after)
@@ -81,17 +86,18 @@ func (k *logCluster) changeLeadership(tp model.TopicPartition, before, after *mo
 	}
 }
 
-// noteIfUnclean records an unclean election for tp if its old and new states show that one took
-// place. Either state may be nil.
-func (k *logCluster) noteIfUnclean(tp model.TopicPartition, before, after *model.LeaderIsrAndControllerEpoch) {
+// recordIfUnclean adds an unclean election to the summary if tp's old and new states show that one
+// took place. Either state may be nil.
+func (k *logCluster) recordIfUnclean(tp model.TopicPartition, before, after *model.LeaderIsrAndControllerEpoch) {
+	// Without the old partition epoch, a missed ISR change could make a clean election look unclean.
 	if isUnclean(before, after) && before.PartitionEpoch != notLogged {
 		k.triage.NoteUncleanElection(k.line, tp)
 	}
 }
 
-// isNewer reports whether state is more recent than other, which may be nil. If the epochs don't
+// isNewerState reports whether state is more recent than other, which may be nil. If the epochs don't
 // decide that, a state with a different ISR counts as newer.
-func isNewer(state, other *model.LeaderIsrAndControllerEpoch) bool {
+func isNewerState(state, other *model.LeaderIsrAndControllerEpoch) bool {
 	switch {
 	case other == nil:
 		return true

@@ -10,23 +10,67 @@ import (
 )
 
 // This file follows reassignments through the controller's log lines, so that the summary can list
-// those that never finished. Package triage, which keeps that list, calls them moves. The methods
-// that take a line's text and its submatches are the handlers of lineRules.
+// those that never finished. Package triage keeps that list, and calls a reassignment a move: its
+// PendingMove returns a partition's record, and creates the record if necessary.
+//
+// Each handler gets a line's text, and in m the submatches of the line's pattern in lineRules.
 // Kafka: KafkaController.onPartitionReassignment.
+
+// handleAssignmentUpdate handles the line that Kafka 2.4 and later log at both the start and the
+// end of a reassignment:
+//
+//	Successfully updated assignment of partition orders-0 to ReplicaAssignment(replicas=1,2, ...)
+func (k *logCluster) handleAssignmentUpdate(text string, m []string) {
+	tp := logtext.Partition(m[1])
+	fields := fieldsIn(text)
+	k.remark(text)
+	k.updateReplicas(tp, fields.replicas())
+
+	if assignment, inProgress := parseReassignment(text); inProgress {
+		move := k.trackReassignment(tp, assignment)
+		move.Requested = true // This line shows when the reassignment began.
+	} else {
+		k.triage.EndMove(tp)
+	}
+}
+
+// handleReassignmentInProgress handles a state-change.log line that shows a reassignment in
+// progress. It is the only line logged for a reassignment that a new controller has inherited:
+//
+//	Sent LeaderAndIsr request ... to leader 1 for partition being reassigned orders-0
+func (k *logCluster) handleReassignmentInProgress(text string, m []string) {
+	tp := logtext.Partition(m[1])
+	k.handlePartitionState(text, m)
+
+	// If a new request removes the last in-sync replica, the controller attempts no election. So
+	// there is no failed election to show that the partition is offline.
+	if strings.Contains(text, " to leader -1 ") {
+		k.triage.NoteOffline(k.line, tp)
+	}
+
+	// Without this controller's controller.log, the reassignment's end might not show, and it would
+	// seem to be stuck.
+	if !k.hasControllerLog[k.entry.Who] {
+		return
+	}
+	if assignment, inProgress := parseReassignment(text); inProgress {
+		k.trackReassignment(tp, assignment)
+	}
+}
 
 // loggedAssignment captures an assignment's replicas, and those that are being added and removed.
 var loggedAssignment = regexp.MustCompile(
 	`Assignment\(replicas[=:]([\d, ]*), addingReplicas[=:]([\d, ]*), removingReplicas[=:]([\d, ]*)`)
 
-// reassignmentIn returns the assignment in a log line, and reports whether it is that of a
+// parseReassignment returns the assignment in a log line, and reports whether it shows a
 // reassignment in progress.
-func reassignmentIn(text string) (model.ReplicaAssignment, bool) {
+func parseReassignment(text string) (assignment model.ReplicaAssignment, inProgress bool) {
 	m := loggedAssignment.FindStringSubmatch(text)
 	if m == nil {
 		return model.ReplicaAssignment{}, false
 	}
 
-	assignment := model.ReplicaAssignment{
+	assignment = model.ReplicaAssignment{
 		Replicas: logtext.Numbers(m[1]),
 		Adding:   logtext.Numbers(m[2]),
 		Removing: logtext.Numbers(m[3]),
@@ -38,84 +82,61 @@ func reassignmentIn(text string) (model.ReplicaAssignment, bool) {
 func (k *logCluster) trackReassignment(tp model.TopicPartition, assignment model.ReplicaAssignment) *triage.Work {
 	move := k.triage.PendingMove(k.line, tp)
 	move.Target = assignment.Target()
-	move.Awaited = assignment.Adding
+	move.Awaited = assignment.Adding // These have to catch up.
 	return move
-}
-
-// reassigned handles the line that Kafka 2.4 and later log at both the start and the end of a reassignment.
-func (k *logCluster) reassigned(text string, m []string) {
-	tp := logtext.Partition(m[1])
-	fields := fieldsIn(text)
-	k.remark(text)
-	k.assign(tp, fields.replicas())
-
-	if assignment, inProgress := reassignmentIn(text); inProgress {
-		move := k.trackReassignment(tp, assignment)
-		move.Requested = true
-	} else {
-		k.triage.EndMove(tp)
-	}
-}
-
-// reassignmentAnnounced handles a state-change.log line that shows a reassignment in progress. This
-// is the only line logged for a reassignment that a new controller has inherited.
-func (k *logCluster) reassignmentAnnounced(text string, m []string) {
-	tp := logtext.Partition(m[1])
-	k.leadershipLogged(text, m)
-
-	// If a new request removes the last in-sync replica, the controller attempts no election.
-	if strings.Contains(text, " to leader -1 ") {
-		k.triage.NoteOffline(k.line, tp)
-	}
-
-	// Without controller.log, the reassignment's end might not show, and it would seem to be stuck.
-	if !k.hasControllerLog[k.entry.Who] {
-		return
-	}
-	if assignment, inProgress := reassignmentIn(text); inProgress {
-		k.trackReassignment(tp, assignment)
-	}
 }
 
 // The remaining handlers are for releases before Kafka 2.4. Those log the same lines for a new
 // request as for one that a new controller resumes.
 
-// oldReassignmentBegun handles "Handling reassignment of partition t-0 to new replicas 1,2".
-func (k *logCluster) oldReassignmentBegun(_ string, m []string) {
+// handleOldReassignmentStart handles:
+//
+//	Handling reassignment of partition orders-0 to new replicas 1,2
+func (k *logCluster) handleOldReassignmentStart(_ string, m []string) {
 	tp, target := logtext.Partition(m[1]), logtext.Numbers(m[2])
 	k.triage.PendingMove(k.line, tp).Target = target
 }
 
-// oldReassignmentWaits handles "Waiting for new replicas 1,2 for partition t-0".
-func (k *logCluster) oldReassignmentWaits(_ string, m []string) {
+// handleOldReassignmentWait handles:
+//
+//	Waiting for new replicas 1,2 for partition orders-0 ...
+func (k *logCluster) handleOldReassignmentWait(_ string, m []string) {
 	target, tp := logtext.Numbers(m[1]), logtext.Partition(m[2])
 	k.triage.PendingMove(k.line, tp).Target = target
 }
 
-// oldReassignmentLags handles the line that lists the replicas that still have to catch up.
-func (k *logCluster) oldReassignmentLags(_ string, m []string) {
+// handleOldReassignmentLag handles:
+//
+//	1/2 replicas have caught up with the leader for partition orders-0 ... Replica(s) 2 still need to catch up
+func (k *logCluster) handleOldReassignmentLag(_ string, m []string) {
 	tp, lagging := logtext.Partition(m[1]), logtext.Numbers(m[2])
 	k.triage.PendingMove(k.line, tp).Awaited = lagging
 }
 
 var namedPartition = regexp.MustCompile(logtext.PartitionName)
 
-// oldReassignmentsEnded handles the line that marks reassignments as finished. It ignores the newer
-// form of the line, which contains a map. That form doesn't prove that a reassignment has ended,
-// because it is also logged when a request is rejected or replaced.
-func (k *logCluster) oldReassignmentsEnded(text string, _ []string) {
+// handleOldReassignmentsEnd handles:
+//
+//	Removing partitions Set(orders-0) from the list of reassigned partitions in zookeeper
+func (k *logCluster) handleOldReassignmentsEnd(text string, _ []string) {
+	// Newer releases log a map instead of a set. That form doesn't prove that a reassignment has
+	// ended, because it is also logged when a request is rejected or replaced.
 	if strings.Contains(text, " -> ") {
 		return
 	}
+
 	for _, name := range namedPartition.FindAllString(text, -1) {
 		k.triage.EndMove(logtext.Partition(name))
 	}
 }
 
-// oldReassignmentsInherited handles the line listing the reassignments that a new controller found in
-// /admin/reassign_partitions. Any reassignment not listed was abandoned. Kafka 2.3:
-// KafkaController.initializePartitionReassignment.
-func (k *logCluster) oldReassignmentsInherited(_ string, m []string) {
+// handleOldReassignmentsInherited handles the line in which a new controller lists what it found
+// in /admin/reassign_partitions. Any reassignment that isn't listed was abandoned.
+//
+//	Partitions being reassigned: Map(orders-0 -> ...)
+//
+// Kafka 2.3: KafkaController.initializePartitionReassignment.
+func (k *logCluster) handleOldReassignmentsInherited(_ string, m []string) {
 	// The list is everything after "Map(", so a complete one has an extra closing parenthesis.
 	list := m[1]
 	isTruncated := strings.Count(list, ")") <= strings.Count(list, "(")

@@ -9,21 +9,24 @@ import (
 	"kstate/model"
 )
 
-// This file holds the handlers of lineRules for state transitions and replica assignments.
+// This file handles the log lines about state transitions and replica assignments. Each handler
+// gets a line's text, and in m the submatches of the line's pattern in lineRules.
 //
 // The controller and every broker log the same state, at slightly different times. So the merged
 // logs contain many repeats and outdated states, some even after their topic has been deleted.
 
-// replicaMoved handles "Changed state of replica 1 for partition t-0 from NewReplica to OnlineReplica".
-func (k *logCluster) replicaMoved(_ string, m []string) {
-	broker := m[1]
-	tp := logtext.Partition(m[2])
+// handleReplicaTransition handles a line such as:
+//
+//	Changed state of replica 1 for partition orders-0 from NewReplica to OnlineReplica
+func (k *logCluster) handleReplicaTransition(_ string, m []string) {
+	broker, tp := m[1], logtext.Partition(m[2])
 	from, to := m[3], m[4]
+	replica := tp.String() + "@" + broker // as in "orders-0@1"
 
-	// Another log may have been quicker to say that the deletion is complete. Playing the step
-	// then brings the topic back, so it has to be dropped again.
+	// Another log may have been quicker to say that the topic's deletion is complete. Playing the
+	// transition then brings the topic back, so it has to be dropped again.
 	wasGone := k.isGone(tp.Topic)
-	k.playStep(journal.Transition(tp.String()+"@"+broker, from, to, ""))
+	k.playStep(journal.Transition(replica, from, to, ""))
 	if wasGone && to == model.NonExistentReplica.String() {
 		k.DropTopic(tp.Topic)
 	}
@@ -31,62 +34,82 @@ func (k *logCluster) replicaMoved(_ string, m []string) {
 	k.followReplicaDeletion(tp.Topic, logtext.Number(broker), to)
 }
 
-// partitionMoved handles "Changed partition t-0 from NewPartition to OnlinePartition", which may go
-// on to give the partition's leader, ISR or replicas.
-func (k *logCluster) partitionMoved(text string, m []string) {
+// handlePartitionTransition handles a line such as the following, which may go on to give the
+// partition's leader, ISR or replicas:
+//
+//	Changed partition orders-0 from NewPartition to OnlinePartition
+func (k *logCluster) handlePartitionTransition(text string, m []string) {
 	tp := logtext.Partition(m[1])
 	from, to := m[2], m[3]
-	move, ok := journal.Transition(tp.String(), from, to, "").(*model.MovePartition)
+	transition, ok := journal.Transition(tp.String(), from, to, "").(*model.MovePartition)
 	if !ok {
-		return
+		return // The partition's name or a state is invalid.
 	}
+	fields := fieldsIn(text)
+	transition.Leadership = fields.leadership()
 
-	// A topic that is created again must have been deleted, even if the end of that wasn't logged.
-	if move.To == model.NewPartition && k.IsQueued(tp.Topic) {
+	// If a topic that is queued for deletion is created again, the deletion must have completed,
+	// even if the logs don't say so.
+	if transition.To == model.NewPartition && k.IsQueued(tp.Topic) {
 		k.DropTopic(tp.Topic)
 	}
 
-	fields := fieldsIn(text)
-	move.Leadership = fields.leadership()
 	before := k.Leadership(tp)
-	k.playStep(move)
-	k.assign(tp, fields.replicas())
-	k.noteIfUnclean(tp, before, move.Leadership)
+	k.playStep(transition)
+	k.updateReplicas(tp, fields.replicas())
+	k.recordIfUnclean(tp, before, transition.Leadership)
+	k.enterPartitionState(tp, transition.To, transition.Leadership)
+}
 
-	switch {
-	case move.To == model.NonExistentPartition:
+// enterPartitionState records what follows from tp's transition to the given state. The logged
+// leader and ISR are nil if the line didn't have them.
+func (k *logCluster) enterPartitionState(
+	tp model.TopicPartition, state model.PartitionState, logged *model.LeaderIsrAndControllerEpoch,
+) {
+	switch state {
+	case model.NonExistentPartition:
 		k.triage.NoteDeletion(k.line, tp.Topic)
 		k.deleted[tp.Topic] = true
-	case move.To == model.NewPartition:
+
+	case model.NewPartition:
 		// Forget any earlier partition with the same name.
 		k.triage.EndDeletion(tp.Topic)
 		delete(k.deleted, tp.Topic)
 		k.PutLeadership(tp, nil)
 		delete(k.isrOnly, tp)
-	case move.Leadership != nil && isNewer(move.Leadership, k.Leadership(tp)):
-		k.ensurePartition(tp, move.Leadership.ISR...)
-		k.PutLeadership(tp, move.Leadership)
+
+	default:
+		if logged != nil && isNewerState(logged, k.Leadership(tp)) {
+			k.ensurePartition(tp, logged.ISR...)
+			k.PutLeadership(tp, logged)
+		}
 	}
 }
 
-// assign sets tp's replicas. It does nothing if replicas is nil.
-func (k *logCluster) assign(tp model.TopicPartition, replicas []int32) {
+// listedReplicas captures a partition and its replicas from a map entry in either of these forms:
+//
+//	orders-0 -> List(1, 2)
+//	orders-0 -> ReplicaAssignment(replicas=1,2, addingReplicas=, removingReplicas=)
+var listedReplicas = regexp.MustCompile(logtext.PartitionName + ` -> \w+\((?:replicas=)?([\d, ]*\d)(?:\)|, adding)`)
+
+// handleNonPreferredLeaders handles the following line, which may be the only one that lists an
+// offline partition's replicas:
+//
+//	Topics not in preferred replica for broker 1 Map(orders-0 -> List(1, 2))
+func (k *logCluster) handleNonPreferredLeaders(_ string, m []string) {
+	entries := m[1]
+	for _, entry := range listedReplicas.FindAllStringSubmatch(entries, -1) {
+		tp, replicas := logtext.Partition(entry[1]), entry[2]
+		if k.PartitionState(tp) == model.OfflinePartition && !k.IsQueued(tp.Topic) {
+			k.updateReplicas(tp, logtext.Numbers(replicas))
+		}
+	}
+}
+
+// updateReplicas sets tp's replica assignment. It does nothing if replicas is nil.
+func (k *logCluster) updateReplicas(tp model.TopicPartition, replicas []int32) {
 	if replicas != nil && !slices.Equal(replicas, k.Assignment(tp).Replicas) {
 		k.ensurePartition(tp)
 		k.UpdateAssignment(tp, model.ReplicaAssignment{Replicas: replicas})
-	}
-}
-
-// listedReplicas captures a partition and its replicas from a map entry such as "orders-0 -> List(1, 2)".
-var listedReplicas = regexp.MustCompile(logtext.PartitionName + ` -> \w+\((?:replicas=)?([\d, ]*\d)(?:\)|, adding)`)
-
-// replicasListed handles the "Topics not in preferred replica" line, which may be the only one that
-// lists an offline partition's replicas.
-func (k *logCluster) replicasListed(_ string, m []string) {
-	for _, entry := range listedReplicas.FindAllStringSubmatch(m[1], -1) {
-		tp, replicas := logtext.Partition(entry[1]), entry[2]
-		if k.PartitionState(tp) == model.OfflinePartition && !k.IsQueued(tp.Topic) {
-			k.assign(tp, logtext.Numbers(replicas))
-		}
 	}
 }

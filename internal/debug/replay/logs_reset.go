@@ -14,12 +14,6 @@ import (
 // up to a minute to propagate an ISR.
 const maxLogDelay = 90 * time.Second
 
-// PutLeadership sets tp's leader and ISR, and records the current log line's time as the time of the change.
-func (k *logCluster) PutLeadership(tp model.TopicPartition, l *model.LeaderIsrAndControllerEpoch) {
-	k.partialCluster.PutLeadership(tp, l)
-	k.changedAt[tp] = k.line.At
-}
-
 // wasRecreated reports whether tp must have been recreated, because its newly logged state is
 // incompatible with the last known one.
 func (k *logCluster) wasRecreated(tp model.TopicPartition, logged, known *model.LeaderIsrAndControllerEpoch) bool {
@@ -29,14 +23,22 @@ func (k *logCluster) wasRecreated(tp model.TopicPartition, logged, known *model.
 		return true
 	}
 
+	// Otherwise, only a return to epoch 0 counts. A partition epoch that wasn't logged is negative.
 	isInitialState := logged.LeaderEpoch == 0 && logged.PartitionEpoch <= 0
-	if !isInitialState || !isNewer(known, logged) {
+	if !isInitialState || !isNewerState(known, logged) {
 		return false
 	}
 
-	// An older epoch alone proves nothing. Before Kafka 2.4, the metadata keeps the state from before
-	// a reassignment, which differs only in its epoch.
+	// The return to epoch 0 proves nothing if the brokers are the same. Before Kafka 2.4, the cached
+	// metadata may keep a state from before a reassignment, which differs only in its epoch.
 	hasOtherBrokers := logged.Leader != known.Leader || len(model.Without(logged.ISR, known.ISR)) > 0
 	tooLateForOldState := k.line.At-k.changedAt[tp] > maxLogDelay.Milliseconds()
 	return hasOtherBrokers && tooLateForOldState
+}
+
+// PutLeadership sets tp's leader and ISR. It overrides the embedded cluster's method in order to
+// record the time of the change for wasRecreated.
+func (k *logCluster) PutLeadership(tp model.TopicPartition, l *model.LeaderIsrAndControllerEpoch) {
+	k.partialCluster.PutLeadership(tp, l)
+	k.changedAt[tp] = k.line.At
 }

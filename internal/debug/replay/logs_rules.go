@@ -4,28 +4,30 @@ import "kstate/internal/logs/logtext"
 
 // Shorthands for lineRules.
 var (
-	rule  = logtext.NewRule[*logCluster]
-	regex = logtext.Expression
-	scanf = logtext.Format // faster than regex: %d is a number, %w a word and %p a partition
+	rule = logtext.NewRule[*logCluster]
+
+	regex    = logtext.Expression
+	scanf    = logtext.Format // faster than regex; captures a number (%d), a word (%w) or a partition (%p)
+	anything = regex(`^`)     // for a rule whose literal is enough
 )
 
-// partitionGroup captures a partition's name, such as orders-0.
+// partitionGroup is a regexp group that captures a partition's name, such as orders-0.
 const partitionGroup = logtext.PartitionName
 
 // lineRules lists the log lines that change the reconstructed cluster or are worth showing. A rule
-// has a literal text to find, a pattern for what follows that text, and a handler. The handler gets
-// the whole message and the pattern's submatches.
+// has a literal to find anywhere in the message, a pattern for the text right after that literal, and
+// a handler. The handler gets the whole message and the pattern's submatches. The first matching rule wins.
 //
-// The first matching rule wins. Some literals omit their first letter, because its case depends on
-// the release: "hanged" stands for "Changed" and "changed".
+// A literal covers only what all releases have in common, so it may begin or end in the middle of a
+// word: "hanged" stands for both "Changed" and "changed".
 var lineRules = logtext.NewRules([]logtext.Rule[*logCluster]{
 	// State transitions.
 	rule("hanged state of replica ", scanf("%d for partition %p from %w to %w"),
-		(*logCluster).replicaMoved),
+		(*logCluster).handleReplicaTransition),
 	rule("hanged partition ", scanf("%p from %w to %w"),
-		(*logCluster).partitionMoved),
+		(*logCluster).handlePartitionTransition),
 	rule("hanged partition ", scanf("%p state from %w to %w"),
-		(*logCluster).partitionMoved),
+		(*logCluster).handlePartitionTransition),
 
 	// The live brokers and the controller's election.
 	rule("all live brokers: ", regex(`^([\d,]*)`),
@@ -41,25 +43,25 @@ var lineRules = logtext.NewRules([]logtext.Rule[*logCluster]{
 	rule("List of topics to be deleted:", regex(`^ ?([\w.,-]*)`),
 		(*logCluster).deletionsInherited),
 	rule("List of topics ineligible for deletion:", regex(`^ ?([\w.,-]*)`),
-		(*logCluster).ineligibleListed),
+		(*logCluster).handleIneligibleTopics),
 	rule("Handling deletion for topics ", regex(`^([\w.,-]+)`),
 		(*logCluster).deletionsHandled),
 	rule("Halted deletion of topics ", regex(`^([\w.,-]+)(?: due to (\w+))?`),
-		(*logCluster).deletionsHalted),
+		(*logCluster).handleDeletionsHalted),
 	rule("Not retrying deletion of topic ", regex(`^([\w.-]+)`),
-		(*logCluster).deletionPostponed),
-	rule("Started replica state machine with initial state", regex(`^`),
-		(*logCluster).replicaStatesListed),
-	rule("Dead Replicas (", regex(`^`),
-		(*logCluster).replicasNotDeleted),
-	rule("Deletion failed for replicas ", regex(`^`),
-		(*logCluster).replicasNotDeleted),
+		(*logCluster).handleDeletionPostponed),
+	rule("Started replica state machine with initial state", anything,
+		(*logCluster).handleInitialReplicaStates),
+	rule("Dead Replicas (", anything,
+		(*logCluster).handleUndeletedReplicas),
+	rule("Deletion failed for replicas ", anything,
+		(*logCluster).handleUndeletedReplicas),
 	rule("Retrying delet", regex(`^(?:e topic for|ion of) topic`),
-		(*logCluster).deletionRetried),
+		(*logCluster).handleDeletionRetry),
 	rule("Deletion for replicas ", regex(`^([\d,]+) for partition \S+ of topic ([\w.-]+) in progress`),
-		(*logCluster).deletionInProgress),
+		(*logCluster).handleDeletionInProgress),
 	rule("Deletion of topic ", regex(`^([\w.-]+) \(re\)started`),
-		(*logCluster).deletionResumed),
+		(*logCluster).handleDeletionResumed),
 	rule("Deletion of topic ", regex(`^([\w.-]+) successfully completed`),
 		(*logCluster).deletionDone),
 	rule("eleted partition ", scanf("%p from metadata cache"),
@@ -73,35 +75,35 @@ var lineRules = logtext.NewRules([]logtext.Rule[*logCluster]{
 	rule("replica leader election ", regex(`^(?:\(\w+\) )?for partitions [\w[]`),
 		(*logCluster).leaderElectionBegun),
 
-	// Reassignments. The handlers named "old" are for releases before Kafka 2.4.
+	// Reassignments. The handlers with "Old" in their names are for releases before Kafka 2.4.
 	rule("updated assignment of partition ", regex(`^`+partitionGroup),
-		(*logCluster).reassigned),
+		(*logCluster).handleAssignmentUpdate),
 	rule("Handling reassignment of partition ", regex(`^`+partitionGroup+` to new replicas ([\d,]+)`),
-		(*logCluster).oldReassignmentBegun),
+		(*logCluster).handleOldReassignmentStart),
 	rule("Waiting for new replicas ", regex(`^([\d,]+) for partition `+partitionGroup),
-		(*logCluster).oldReassignmentWaits),
+		(*logCluster).handleOldReassignmentWait),
 	rule("caught up with the leader for partition ", regex(`^`+partitionGroup+`.*Replica\(s\) ([\d,]+)`),
-		(*logCluster).oldReassignmentLags),
+		(*logCluster).handleOldReassignmentLag),
 	rule("Partitions being reassigned: ", regex(`^\w*Map\((.*)`),
-		(*logCluster).oldReassignmentsInherited),
-	rule(" from the list of reassigned partitions", regex(`^`),
-		(*logCluster).oldReassignmentsEnded),
+		(*logCluster).handleOldReassignmentsInherited),
+	rule(" from the list of reassigned partitions", anything,
+		(*logCluster).handleOldReassignmentsEnd),
 
 	// The controller's other lines.
 	rule("Topics not in preferred replica for broker ", regex(`^\d+ \w*\((.+)`),
-		(*logCluster).replicasListed),
+		(*logCluster).handleNonPreferredLeaders),
 	rule("ISR for partition ", regex(`^`+partitionGroup+` updated to \[([\d,]+)\] and zkVersion updated to \[(\d+)`),
 		(*logCluster).handleControllerISRWrite),
-	rule(" for sending state change requests", regex(`^`),
+	rule(" for sending state change requests", anything,
 		(*logCluster).handleBrokerConnected),
 	rule("esigned", regex(`^(?: as the controller)?$`),
 		(*logCluster).resigned),
 
 	// Any other line that names a partition may contain its state. These rules are the most general.
 	rule("Partition ", scanf("%p state changed to"),
-		(*logCluster).leadershipLogged),
+		(*logCluster).handlePartitionState),
 	rule("for partition ", scanf("%p"),
-		(*logCluster).leadershipLogged),
+		(*logCluster).handlePartitionState),
 	rule("for partition ", scanf("being reassigned %p"),
-		(*logCluster).reassignmentAnnounced),
+		(*logCluster).handleReassignmentInProgress),
 })
