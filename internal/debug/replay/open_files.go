@@ -14,19 +14,21 @@ import (
 	"kstate/internal/util/userfile"
 )
 
-// recordingFiles collects the journal and bundle files found in a directory or archive. A recording
-// may consist of several files: a bundle's files share a directory, and a journal named "j" may
-// have older, rotated files named "j.1", "j.2" and so on.
+// recordingFiles finds the journal or bundle among the files of a directory or archive. Pass each
+// file to add, and then call open.
+//
+// Either kind of recording may consist of several files. A bundle's files have fixed names and share
+// a directory. A journal named "j" may have older, rotated files named "j.1", "j.2" and so on.
 type recordingFiles struct {
 	bundles  map[string]bundleFiles // by directory
 	journals map[string]keptFile    // by file name
 	readErr  error                  // about the first file that couldn't be read
 }
 
-// A keptFile holds the readable part of a file and the error, if any, that cut the read short.
+// A keptFile is a file that can be read again, even if it came from a pipe or an archive.
 type keptFile struct {
-	userfile.Source
-	damage error
+	userfile.Source       // the readable part of the file
+	damage          error // what cut the read short, if anything
 }
 
 func newRecordingFiles() *recordingFiles {
@@ -49,27 +51,42 @@ func isRecordingFile(f *userfile.File) bool {
 // add keeps f if it is part of a journal or a bundle. It fails only if f exceeds a size limit.
 // Other damage is reported later, when the recording is opened or played.
 func (r *recordingFiles) add(f *userfile.File) error {
-	dir, name := filepath.Split(f.Name)
-
-	var kept keptFile
-	switch {
-	case f.Err != nil:
+	if f.Err != nil {
 		r.readErr = cmp.Or(r.readErr, fmt.Errorf("%s: %w", f.Name, f.Err))
-	case f.Begins(journal.HeaderPrefix):
-		kept.Source, kept.damage = f.AsUTF8().Copy()
-		r.journals[f.Name] = kept
-	case isBundleFileName(name):
-		kept.Source, kept.damage = f.Keep()
-		if r.bundles[dir] == nil {
-			r.bundles[dir] = bundleFiles{}
-		}
-		r.bundles[dir][name] = kept
+		return nil
 	}
 
-	if limit.Exceeded(kept.damage) {
-		return kept.damage
+	_, name := filepath.Split(f.Name)
+	var damage error
+	switch {
+	case f.Begins(journal.HeaderPrefix):
+		damage = r.addJournalFile(f)
+	case isBundleFileName(name):
+		damage = r.addBundleFile(f)
+	}
+	if limit.Exceeded(damage) {
+		return damage
 	}
 	return nil
+}
+
+// addJournalFile keeps an unpacked UTF-8 copy of as much of f as can be read.
+func (r *recordingFiles) addJournalFile(f *userfile.File) error {
+	readable, damage := f.AsUTF8().Copy()
+	r.journals[f.Name] = keptFile{Source: readable, damage: damage}
+	return damage
+}
+
+// addBundleFile keeps as much of f as can be read.
+func (r *recordingFiles) addBundleFile(f *userfile.File) error {
+	dir, name := filepath.Split(f.Name)
+	if r.bundles[dir] == nil {
+		r.bundles[dir] = bundleFiles{}
+	}
+
+	readable, damage := f.Keep()
+	r.bundles[dir][name] = keptFile{Source: readable, damage: damage}
+	return damage
 }
 
 // names returns the sorted names of the recordings in r. A bundle is named after its directory, and
@@ -77,16 +94,13 @@ func (r *recordingFiles) add(f *userfile.File) error {
 func (r *recordingFiles) names() []string {
 	var names []string
 	for dir, files := range r.bundles {
-		if _, ok := files[versionsFile]; ok {
+		// Only the metadata file shows that a directory is a bundle.
+		if _, isBundle := files[versionsFile]; isBundle {
 			names = append(names, dir)
 		}
 	}
-
 	for name := range r.journals {
-		newest := strings.TrimSuffix(strings.TrimRight(name, "0123456789"), ".")
-		_, hasNewest := r.journals[newest]
-		isRotated := hasNewest && newest != name
-		if !isRotated {
+		if !r.isRotatedJournal(name) {
 			names = append(names, name)
 		}
 	}
@@ -95,21 +109,32 @@ func (r *recordingFiles) names() []string {
 	return names
 }
 
-// open opens the one recording that was found in from. It fails if there are several or none.
-func (r *recordingFiles) open(from userfile.Source) (*Source, error) {
+// isRotatedJournal reports whether the named file is an older part of another journal in r, as
+// "j.2" is of "j".
+func (r *recordingFiles) isRotatedJournal(name string) bool {
+	withoutNumber := strings.TrimRight(name, "0123456789")
+	newest := strings.TrimSuffix(withoutNumber, ".")
+	_, found := r.journals[newest]
+	return found && newest != name
+}
+
+// open opens the one recording in r. It fails if there are several or none. The input is the
+// directory or archive that was searched.
+func (r *recordingFiles) open(input userfile.Source) (*Source, error) {
 	names := r.names()
 	if len(names) == 0 {
-		return nil, r.whyNoRecording(from.Name)
+		return nil, r.whyNoRecording(input.Name)
 	}
 	if len(names) > 1 {
 		return nil, fmt.Errorf("%s has several journals or bundles, such as %s and %s: give one of them",
-			from.Name, names[0], names[1])
+			input.Name, names[0], names[1])
 	}
 
-	if files := r.bundles[names[0]]; files != nil {
-		return newBundleSource(from.Name, files), nil
+	name := names[0]
+	if files, isBundle := r.bundles[name]; isBundle {
+		return newBundleSource(input.Name, files), nil
 	}
-	return r.openJournal(names[0])
+	return r.openJournal(name)
 }
 
 // whyNoRecording returns the most helpful error for a path in which no recording was found.

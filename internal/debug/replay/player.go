@@ -14,15 +14,17 @@ import (
 	"kstate/model/history"
 )
 
-// A Player receives the entries of a Source during playback. It connects the source with a
-// consumer, such as Source.Lines or Source.Load. The source emits each entry first and applies it
-// to its cluster state afterwards, so the consumer sees the cluster as it was before the entry.
+// A Player carries one playback of a Source to a consumer, such as Source.Lines or Source.Load.
+//
+// The consumer sets visit and calls play. The source then calls emit for each entry, and applies the
+// entry to its cluster state afterwards, so the consumer sees the cluster as it was before the entry.
+// All times are Unix milliseconds.
 type Player struct {
-	// Set by the consumer before playback. Times are Unix milliseconds, and 0 means no limit.
+	// Set by the consumer before playback.
 	visit        func(*Entry) error             // receives each entry
-	onResult     func(model.Step, model.Result) // receives the results of earlier steps; may be nil
-	from         int64                          // the start of the range; visit also receives earlier entries
-	to           int64                          // playback stops at the first later entry
+	onResult     func(model.Step, model.Result) // receives the outcome of an earlier controller step; may be nil
+	from         int64                          // the start of the range, or 0; visit also receives earlier entries
+	to           int64                          // playback stops at the first later entry; 0 for no limit
 	forDashboard bool                           // also derive details that only the dashboard shows
 
 	// Set by the source during playback.
@@ -30,23 +32,23 @@ type Player struct {
 	settings       []model.SettingValue // the recorded controller's settings
 	bundleSettings *config.Broker       // the settings given when a bundle was made
 	bundleAnswers  state.BrokerAnswers  // the broker responses stored in a bundle
-	remark         string               // see Loaded.Remark
-	summary        []frame.SummaryEntry // of Kafka's logs, once they have been played
+	remark         string               // a note for the operator that isn't about missing data
+	summary        []frame.SummaryEntry // the summary of Kafka's logs, once they have been played
 
 	// The progress of playback.
 	ctx         context.Context
 	now         int64  // the time of the latest entry
 	firstTreeAt int64  // the time of the first znode tree; 0 if there has been none
 	position    uint64 // the number of entries emitted
-	doubtCount  int    // the number of calls to Doubt, except those for a torn end
+	doubtCount  int    // the number of warnings, except those about a half-written ("torn") end of a file
 	err         error  // why playback must stop
 }
 
 // A clusterState tracks the state of the cluster while a Source is being played.
 type clusterState interface {
-	// annotate sets r.Digest, if the source has digests. If needsMoment is true, it also stores
-	// the current state of the cluster in r.Before.
-	annotate(r *history.Record, needsMoment bool)
+	// annotate adds the cluster's current state to r: a checksum in r.Digest, if the source has
+	// checksums, and a snapshot in r.Before, at least if needsSnapshot is true.
+	annotate(r *history.Record, needsSnapshot bool)
 
 	// leadership returns a partition's current leader and ISR, or nil if they are unknown.
 	leadership(model.TopicPartition) *model.LeaderIsrAndControllerEpoch
@@ -55,51 +57,21 @@ type clusterState interface {
 // errStopPlayback ends playback early because the consumer has all that it wants. It is not a failure.
 var errStopPlayback = errors.New("the rest is not wanted")
 
-// Err returns a non-nil error once playback should stop. The source should then return that error.
-func (p *Player) Err() error { return p.err }
-
-// isPastEnd reports whether the given time is after the requested time range.
-func (p *Player) isPastEnd(at int64) bool { return p.to != 0 && at > p.to }
-
-// emit numbers e and passes it to the consumer. An entry after the requested time range stops
-// playback instead. Once playback has stopped, emit does nothing.
-func (p *Player) emit(e Entry) {
-	if p.err != nil {
-		return
-	}
-	if p.isPastEnd(e.At) {
-		p.err = errStopPlayback
-		return
-	}
-
-	p.now = e.At
-	p.position++
-	e.Position = p.position
-	p.err = p.visit(&e)
-}
-
-// Doubt emits a warning that data is damaged or missing at the current point in the history.
-func (p *Player) Doubt(kind, text string) {
-	if kind != string(kafkalog.Torn) {
-		p.doubtCount++
-	}
-
-	warning := &model.Log{Logger: "kstate", Level: model.Warn, Text: text}
-	p.emit(Entry{Record: history.Record{At: p.now, Step: warning}, Doubt: kind})
-}
-
 // play plays s until it ends, fails or is stopped.
 func (p *Player) play(s *Source) error {
 	p.cluster = newPartialCluster() // until the source installs its own
 	p.ctx = cmp.Or(s.ctx, context.Background())
 
-	// Wrap the consumer so that each entry counts as progress and checks for cancellation.
 	task := progress.Begin(p.ctx, "reading the history", progress.Records)
 	defer task.End()
+
+	// Wrap the consumer so that each entry counts as progress and checks for cancellation.
 	consume := p.visit
 	p.visit = func(e *Entry) error {
 		task.Add(1)
-		return cmp.Or(p.ctx.Err(), consume(e))
+		canceled := p.ctx.Err()
+		err := consume(e)
+		return cmp.Or(canceled, err)
 	}
 
 	err := s.Play(p)
@@ -111,3 +83,43 @@ func (p *Player) play(s *Source) error {
 	}
 	return err
 }
+
+// emit numbers e and passes it to the consumer. An entry after the requested time range stops
+// playback instead. Once playback has stopped, emit does nothing.
+func (p *Player) emit(e Entry) {
+	if p.isPastEnd(e.At) {
+		p.stopEarly()
+	}
+	if p.err != nil {
+		return
+	}
+
+	p.now = e.At
+	p.position++
+	e.Position = p.position
+	p.err = p.visit(&e)
+}
+
+// Doubt emits a warning that data is damaged or missing at the current point in the history. The
+// kind is a word such as "torn", "damaged" or "missing".
+func (p *Player) Doubt(kind, text string) {
+	if kind != string(kafkalog.Torn) {
+		p.doubtCount++
+	}
+
+	warning := &model.Log{Logger: "kstate", Level: model.Warn, Text: text}
+	p.emit(Entry{Record: history.Record{At: p.now, Step: warning}, Doubt: kind})
+}
+
+// isPastEnd reports whether the given time is after the requested time range.
+func (p *Player) isPastEnd(at int64) bool { return p.to != 0 && at > p.to }
+
+// stopEarly ends playback without a failure, unless it has already stopped.
+func (p *Player) stopEarly() {
+	if p.err == nil {
+		p.err = errStopPlayback
+	}
+}
+
+// Err returns a non-nil error once playback should stop. The source should then return that error.
+func (p *Player) Err() error { return p.err }

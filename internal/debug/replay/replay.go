@@ -14,19 +14,20 @@ import (
 // A Source is a recorded cluster history that can be played any number of times.
 type Source struct {
 	Name string
-	Mode frame.Mode          // ReplayMode or TraceMode
+	Mode frame.Mode          // ReplayMode for a journal that kstate can rerun; otherwise TraceMode
 	Play func(*Player) error // sends the whole history to the player, oldest entry first
 
 	ctx context.Context // cancels playback and receives its progress; may be nil
 }
 
-// An Entry is one record produced by playing a Source.
+// An Entry is one record produced by playing a Source. It holds either a step that the controller
+// took, such as a state transition, or an input, such as a write to ZooKeeper.
 type Entry struct {
 	history.Record
 	Who string // the record's author, such as "broker 2"; empty if unknown
 
-	// Doubt is set if the entry is a warning about the recording itself. It holds the kind of
-	// problem, such as "torn", "damaged" or "missing".
+	// The kind of problem, such as "damaged" or "missing", if the entry is a warning about the
+	// recording itself. It is empty for all other entries.
 	Doubt string
 
 	// These are set only for entries from Kafka's logs.
@@ -44,34 +45,39 @@ func (s *Source) Ends() (int64, error) {
 	return p.now, err
 }
 
-// Lines passes each record in the span to the callback, and returns a summary of the span. Only
+// Lines calls yield with a line for each record in the span, and returns a summary of the span. Only
 // Kafka's logs provide a summary. Warnings about damaged or missing data are included even if they
 // precede the span.
 //
-// The callback runs on a separate goroutine, because printing the log of an outage takes nearly as
-// long as analyzing it.
-func (s *Source) Lines(span Span, print func(*Line) error) ([]frame.SummaryEntry, error) {
+// The calls to yield run on a separate goroutine, because printing the log of an outage takes nearly
+// as long as analyzing it.
+func (s *Source) Lines(span Span, yield func(*Line) error) ([]frame.SummaryEntry, error) {
 	p := &Player{from: span.From, to: span.To}
-
-	// A step is printed before its result is known, so a step that fails gets a second line.
-	p.onResult = func(step model.Step, result model.Result) {
-		record := query.Record{Record: &history.Record{At: result.At, Step: step, Result: &result}}
-		if record.Bad() {
-			p.emit(Entry{Record: *record.Record})
-		}
-	}
+	p.onResult = p.emitIfStepFailed
 
 	produceLines := func(put pipeline.Put[*Line]) error {
 		p.visit = func(e *Entry) error {
-			if e.At < span.From && e.Doubt == "" {
+			isWarning := e.Doubt != ""
+			if e.At < span.From && !isWarning {
 				return nil
 			}
 			line := lineOf(e)
-			return put(line, len(line.What))
+			textBytes := len(line.What)
+			return put(line, textBytes)
 		}
 		return p.play(s)
 	}
 
-	err := pipeline.Run(produceLines, print)
+	err := pipeline.Run(produceLines, yield)
 	return p.summary, err
+}
+
+// emitIfStepFailed emits a failed step a second time, with its result. The first entry for a step is
+// emitted before the result is known.
+func (p *Player) emitIfStepFailed(step model.Step, result model.Result) {
+	record := history.Record{At: result.At, Step: step, Result: &result}
+	failed := query.Record{Record: &record}.Bad()
+	if failed {
+		p.emit(Entry{Record: record})
+	}
 }
