@@ -11,30 +11,31 @@ import (
 	"kstate/model/history"
 )
 
-// Znodes tracks a cluster during playback by following changes to its znodes. Paths don't include the chroot.
+// A Znodes plays writes to a Kafka cluster's znodes, and tracks the cluster's state as it goes. Paths
+// don't include the chroot, and times are Unix milliseconds.
 //
-// Znodes don't show the controller's state transitions. If those are wanted, the changes are also
-// fed to a shadow, which is a controller engine that follows the writes and infers the steps
-// behind them.
+// The writes don't show the steps that the controller took, such as state transitions. If those are
+// wanted, the writes are also fed to a shadow: a simulated controller that follows the writes and
+// infers the steps behind them.
 type Znodes struct {
-	leadershipTree
-	player *Player
-
-	// Caches for annotate.
-	decoded *state.Cluster  // the decoded tree; built on first use, and then kept up to date
-	moment  *history.Moment // the current state; reset to nil by each change
+	leadershipTree // has the current znodes, in its field tree
+	player         *Player
 
 	shadow   *shadow.Trail     // nil unless steps are inferred
-	reorders shadow.ReorderLog // groups the writes that reorder replicas into one event
+	reorders shadow.ReorderLog // detects runs of writes that reorder replicas, as in draining a broker
+
+	// Caches for annotate.
+	decoded  *state.Cluster  // the decoded tree; built on first use, and then kept up to date
+	snapshot *history.Moment // the current state; reset to nil by each change
 }
 
-// Begin starts playback from the znode tree t at the given time, in Unix milliseconds. If inferSteps
-// is true, playback also infers the controller's steps from its writes. The caller must close the
-// returned Znodes.
-func (p *Player) Begin(t znodes.Tree, at int64, inferSteps bool) *Znodes {
-	z := &Znodes{leadershipTree: leadershipTree{tree: t}, player: p}
+// Begin starts playback from the given znodes at the given time. If inferSteps is true, playback also
+// infers the controller's steps from its writes. The caller must close the result.
+func (p *Player) Begin(tree znodes.Tree, at int64, inferSteps bool) *Znodes {
+	z := &Znodes{leadershipTree: leadershipTree{tree: tree}, player: p}
 	if inferSteps {
-		z.shadow = new(shadow.NewTrail(z.tree.Fork(), at, p.forDashboard))
+		withCallStacks := p.forDashboard
+		z.shadow = new(shadow.NewTrail(z.tree.Fork(), at, withCallStacks))
 	}
 
 	p.cluster = z
@@ -45,40 +46,23 @@ func (p *Player) Begin(t znodes.Tree, at int64, inferSteps bool) *Znodes {
 
 func (z *Znodes) infersSteps() bool { return z.shadow != nil }
 
-// Write plays the transaction with the given zxid and emits r as its record. The slice holds the
-// new state of each znode that the transaction changed.
+// Write plays the transaction with the given zxid, and emits r as its record. Each element of changes
+// is the new state of a znode that the transaction changed.
 func (z *Znodes) Write(r history.Record, zxid int64, changes []model.Znode) {
+	// First emit what happened before this write.
 	if z.infersSteps() {
-		var updates []shadow.Update
-		for _, changed := range changes {
-			updates = append(updates, shadow.Update{Znode: changed, Zxid: zxid})
-		}
-		z.emitInferredSteps(r.At, updates)
+		z.advanceShadow(r.At, shadowUpdatesOf(changes, zxid))
 	}
-	z.emitRemark(z.reorders.End(r.At), z.player.now)
+	z.markEndOfReordering(r.At)
 
-	// Only the dashboard folds records into events.
-	groupsReorders := z.infersSteps() && z.player.forDashboard
-	for _, changed := range changes {
-		old := z.tree.Znode(changed.Path)
-		if groupsReorders {
-			z.emitRemark(z.reorders.Note(changed.Path, old.Data, changed.Data, r.At), r.At)
-		}
-		r.Keep(old, changed)
+	for _, after := range changes {
+		before := z.tree.Znode(after.Path)
+		z.markStartOfReordering(before, after, r.At)
+		r.Keep(before, after) // so that the record can show the difference
 	}
 
 	z.player.emit(Entry{Record: r})
 	z.apply(changes)
-}
-
-// emitRemark emits r unless it is nil. It doesn't advance the player's position, so that the other
-// records get the same positions as they do in Source.Lines.
-func (z *Znodes) emitRemark(r *model.Remarked, at int64) {
-	p := z.player
-	if r == nil || p.err != nil || p.isPastEnd(at) {
-		return
-	}
-	p.err = p.visit(&Entry{Record: history.Record{Position: p.position, At: at, Input: r}})
 }
 
 // apply stores the changed znodes, unless playback has stopped.
@@ -89,42 +73,79 @@ func (z *Znodes) apply(changes []model.Znode) {
 
 	for i := range changes {
 		z.tree.Apply(&changes[i])
-		z.moment = nil
+		z.snapshot = nil
 		if z.decoded != nil {
 			z.decoded.Apply(changes[i])
 		}
 	}
 }
 
-// emitInferredSteps advances the shadow to the given time, feeds it the next updates, and emits the
-// steps that it has inferred.
-func (z *Znodes) emitInferredSteps(until int64, next []shadow.Update) {
-	for _, r := range z.shadow.Advance(until, next) {
+// advanceShadow runs the shadow up to the given time and emits the steps that it has inferred so far.
+// It then queues the updates, which the shadow processes in the next call.
+func (z *Znodes) advanceShadow(until int64, updates []shadow.Update) {
+	for _, r := range z.shadow.Advance(until, updates) {
 		// The shadow waits briefly before it infers a step. The real controller didn't wait.
 		r.At = z.player.now
 		z.player.emit(Entry{Record: r})
 	}
 }
 
-// closeDelayMillis is how far Close advances the clock. With a longer delay, kstate might report an
-// expected write as missing when the recording had simply ended.
+func shadowUpdatesOf(changes []model.Znode, zxid int64) []shadow.Update {
+	var updates []shadow.Update
+	for _, changed := range changes {
+		updates = append(updates, shadow.Update{Znode: changed, Zxid: zxid})
+	}
+	return updates
+}
+
+// markStartOfReordering passes a change to z.reorders, and emits a marker if the change starts a
+// reordering of replicas. The dashboard folds the records between the start and end markers into one
+// event. No other consumer needs the markers.
+func (z *Znodes) markStartOfReordering(before, after model.Znode, at int64) {
+	if !z.infersSteps() || !z.player.forDashboard {
+		return
+	}
+	if marker := z.reorders.Note(after.Path, before.Data, after.Data, at); marker != nil {
+		z.emitMarker(marker, at)
+	}
+}
+
+// markEndOfReordering emits a marker if a reordering of replicas has ended by the given time.
+func (z *Znodes) markEndOfReordering(by int64) {
+	if marker := z.reorders.End(by); marker != nil {
+		z.emitMarker(marker, z.player.now)
+	}
+}
+
+// emitMarker is like Player.emit, but doesn't advance the player's position. That way, the other
+// records have the same positions in the dashboard as in Source.Lines.
+func (z *Znodes) emitMarker(marker *model.Remarked, at int64) {
+	p := z.player
+	if p.err != nil || p.isPastEnd(at) {
+		return
+	}
+	p.err = p.visit(&Entry{Record: history.Record{Position: p.position, At: at, Input: marker}})
+}
+
+// closeDelayMillis is how far Close advances the shadow's clock. With a longer delay, the shadow might
+// report an expected write as missing when the recording had simply ended.
 const closeDelayMillis = 1000
 
-// Close emits the controller steps that can be inferred from the last znode changes. It does
-// nothing if z is nil.
+// Close emits the controller steps that can be inferred from the last writes, and ends any reordering
+// that is in progress. It does nothing if z is nil.
 func (z *Znodes) Close() {
 	if z == nil || !z.infersSteps() {
 		return
 	}
 
-	z.emitInferredSteps(z.player.now+closeDelayMillis, nil)
-	z.emitRemark(z.reorders.End(math.MaxInt64), z.player.now)
+	z.advanceShadow(z.player.now+closeDelayMillis, nil)
+	z.markEndOfReordering(math.MaxInt64)
 	z.shadow.Close()
 }
 
-// annotate implements clusterState.
-func (z *Znodes) annotate(r *history.Record, needsMoment bool) {
-	if !needsMoment {
+// annotate implements clusterState. If needed, it stores a snapshot of the cluster in r.Before.
+func (z *Znodes) annotate(r *history.Record, needsSnapshot bool) {
+	if !needsSnapshot {
 		return
 	}
 
@@ -132,15 +153,15 @@ func (z *Znodes) annotate(r *history.Record, needsMoment bool) {
 		z.decoded = state.NewCluster(state.DefaultConfig())
 		forEachZnode(&z.tree, z.decoded.Apply)
 	}
-	if z.moment == nil {
-		z.moment = &history.Moment{
+	if z.snapshot == nil {
+		z.snapshot = &history.Moment{
 			View:       z.decoded.Freeze(),
 			Znodes:     new(z.tree.Fork()),
 			Controller: z.decoded.Controller(),
 			Brokers:    z.decoded.Brokers(),
 		}
 	}
-	r.Before = z.moment
+	r.Before = z.snapshot
 }
 
 // forEachZnode visits the znodes of t, by comparing it with an empty tree.

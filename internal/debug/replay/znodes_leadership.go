@@ -8,10 +8,12 @@ import (
 	"kstate/model/znode"
 )
 
-// A leadershipTree wraps a znode tree and caches the most recently decoded partition state, because
-// the same partition is looked up repeatedly.
+// A leadershipTree is a znode tree in which a partition's leader and ISR can be looked up. It caches
+// the most recently decoded state znode, because the same partition is looked up repeatedly.
 type leadershipTree struct {
-	tree        znodes.Tree
+	tree znodes.Tree
+
+	// The cache is keyed by the znode's data alone, not by its path or version.
 	cachedData  []byte
 	cachedState *model.LeaderIsrAndControllerEpoch // decoded from cachedData
 }
@@ -19,15 +21,19 @@ type leadershipTree struct {
 // leadership returns the contents of tp's state znode, or nil if it is missing or malformed.
 func (t *leadershipTree) leadership(tp model.TopicPartition) *model.LeaderIsrAndControllerEpoch {
 	z := t.tree.Znode(znode.TopicPartitionStatePath(tp))
-	if bytes.Equal(z.Data, t.cachedData) {
-		return t.cachedState
-	}
-
-	t.cachedData = z.Data
-	t.cachedState = nil
-	if l, present, err := znode.DecodePartitionState(z.Path, z.Data); present && err == nil {
-		l.PartitionEpoch = z.Stat.Version
-		t.cachedState = &l
+	if !bytes.Equal(z.Data, t.cachedData) {
+		t.cachedData = z.Data
+		t.cachedState = decodeLeadershipZnode(z)
 	}
 	return t.cachedState
+}
+
+// decodeLeadershipZnode decodes a partition's state znode. It returns nil if z is missing or malformed.
+func decodeLeadershipZnode(z model.Znode) *model.LeaderIsrAndControllerEpoch {
+	state, present, err := znode.DecodePartitionState(z.Path, z.Data)
+	if !present || err != nil {
+		return nil
+	}
+	state.PartitionEpoch = z.Stat.Version // Kafka uses the znode's version as the partition epoch
+	return &state
 }
