@@ -21,22 +21,25 @@ type PastOptions struct {
 	Logs  []userfile.Source // Kafka's log files
 	Data  []userfile.Source // ZooKeeper's snapshots and transaction logs
 
-	source.ReplayOptions // the time range and the chroot
+	// The part to use. From, To and At are as the user typed them: a date and time, a time of day
+	// such as "14:30" or, for ZooKeeper's data only, a zxid.
+	source.ReplayOptions        // From, To and Chroot
+	At                   string // the point at which the dashboard opens; empty for the end
+	Only                 string // the path of the one partition state znode that matters; empty for all znodes
 
 	Say   func(string)   // receives notes about minor things that were skipped or guessed in Kafka's logs
-	Given *config.Broker // settings that the recording doesn't show; may be nil
-	At    string         // the moment at which the dashboard opens; see source.CheckMoment
+	Given *config.Broker // broker settings that the recording doesn't show; may be nil
 
-	Derive          bool   // infer the controller's state transitions from Data
-	Only            string // the path of the one partition state znode that matters; empty for all znodes
-	MaxTransactions int    // the most successful writes in Data to play up to At; 0 for no limit
+	// These apply only to ZooKeeper's data.
+	Derive          bool // infer the controller's state transitions from its writes
+	MaxTransactions int  // the most successful writes to play up to At; 0 for no limit
 }
 
 // A Recording is an opened Source together with the time range and starting point that the user chose.
 type Recording struct {
 	*Source
 	Span Span           // the range that the options From and To select
-	At   *source.Moment // the moment at which the dashboard opens; nil for the end
+	At   *source.Moment // the time or zxid at which the dashboard opens; nil for the end
 }
 
 // OpenRecording opens the recording that opt specifies. It returns a source.EmptyRangeError if
@@ -56,26 +59,20 @@ func OpenRecording(ctx context.Context, opt PastOptions) (*Recording, error) {
 	if err != nil {
 		return nil, err
 	}
-
-	r := &Recording{Source: s}
-	from, to, err := source.ParseRange(latest, opt.From, opt.To)
-	if from != nil {
-		r.Span.From = from.Time.UnixMilli()
-	}
-	if to != nil {
-		r.Span.To = to.Time.UnixMilli()
-	}
+	span, err := parseTimeSpan(latest, opt.From, opt.To)
 	if err != nil {
-		return r, err
+		return nil, err
 	}
-
-	r.At, _, err = source.ParseRange(latest, opt.At, "")
-	return r, err
+	at, err := parseOpeningPoint(latest, opt.At)
+	if err != nil {
+		return nil, err
+	}
+	return &Recording{Source: s, Span: span, At: at}, nil
 }
 
 // openFiles opens the journal, bundle or Kafka logs that opt specifies.
 func openFiles(ctx context.Context, opt PastOptions) (*Source, error) {
-	topic := znode.ParsePath(opt.Only).Topic
+	topic := znode.ParsePath(opt.Only).Topic // empty for all topics
 	switch {
 	case opt.Logs != nil:
 		return Logs(ctx, opt.Logs, topic, time.Local, opt.Say)
@@ -85,18 +82,19 @@ func openFiles(ctx context.Context, opt PastOptions) (*Source, error) {
 	return Open(opt.File)
 }
 
-// referenceTime returns the time against which the moments in opt are resolved. A time of day, such
-// as "14:30", depends on when the recording ends. Finding that out takes a whole playback, so it is
-// done only for such a moment. It is an error for a moment to be a zxid.
+// referenceTime returns the latest time that a time of day in opt, such as "14:30", can refer to.
+// That depends on when s ends. Finding the end takes a whole playback, so it is done only if opt has
+// a time of day. referenceTime fails if opt has a zxid, which s can't be searched for.
 func referenceTime(s *Source, opt PastOptions) (time.Time, error) {
 	var endMillis int64
 	for _, text := range []string{opt.From, opt.To, opt.At} {
-		moment, _ := source.ParseMoment(text) // ParseRange reports any error later.
-		if moment.IsZxid {
+		point, _ := source.ParseMoment(text) // a syntax error is reported when text is parsed again
+		if point.IsZxid {
 			return time.Time{}, fmt.Errorf("%s: only ZooKeeper's data can be searched by zxid; give a time", text)
 		}
 
-		if moment.Daily && endMillis == 0 {
+		isTimeOfDay := point.Daily
+		if isTimeOfDay && endMillis == 0 {
 			var err error
 			endMillis, err = s.Ends()
 			if err != nil {
@@ -105,6 +103,31 @@ func referenceTime(s *Source, opt PastOptions) (time.Time, error) {
 		}
 	}
 	return source.Latest(time.UnixMilli(endMillis), time.Now()), nil
+}
+
+// parseTimeSpan parses the range between two times, either of which may be empty. A time of day is
+// resolved relative to latest.
+func parseTimeSpan(latest time.Time, fromText, toText string) (Span, error) {
+	from, to, err := source.ParseRange(latest, fromText, toText)
+	if err != nil {
+		return Span{}, err
+	}
+
+	var span Span
+	if from != nil {
+		span.From = from.Time.UnixMilli()
+	}
+	if to != nil {
+		span.To = to.Time.UnixMilli()
+	}
+	return span, nil
+}
+
+// parseOpeningPoint parses a time or a zxid, as the start of an open-ended range. It returns nil if
+// text is empty.
+func parseOpeningPoint(latest time.Time, text string) (*source.Moment, error) {
+	start, _, err := source.ParseRange(latest, text, "")
+	return start, err
 }
 
 // Opens reports whether e comes after r.At, the point in the recording where the dashboard opens.
@@ -117,14 +140,11 @@ func (r *Recording) Opens(e *Entry) bool {
 		return e.At > r.At.Time.UnixMilli()
 	}
 
+	// Only writes have a zxid, which they store as text.
 	write, ok := e.Input.(*history.Written)
 	if !ok {
 		return false
 	}
-	written, _ := source.ParseMoment(write.Zxid)
-	return written.Zxid > r.At.Zxid
+	parsed, _ := source.ParseMoment(write.Zxid)
+	return parsed.Zxid > r.At.Zxid
 }
-
-// TransactionBytes is roughly the memory that a transaction takes in a history, including its
-// moment and the transitions inferred from it.
-const TransactionBytes = 10_000
