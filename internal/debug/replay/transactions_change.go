@@ -5,18 +5,18 @@ import (
 	"slices"
 	"strings"
 
-	"kstate/internal/cluster/report"
 	"kstate/internal/util/text"
 	"kstate/model"
 	"kstate/model/command"
 	"kstate/model/znode"
 )
 
-// A znodeChange describes a transaction's effect on one znode.
+// A znodeChange is a ZooKeeper transaction's effect on one znode. Its methods put that effect into
+// words, for the list of transactions that "kstate replay" prints.
 type znodeChange struct {
-	fullPath string // as in the transaction log
-	path     string // without the chroot
-	ref      znode.Ref
+	fullPath string    // as in the transaction log
+	path     string    // without the chroot
+	ref      znode.Ref // path, parsed: the kind of znode, and the topic or broker that it is about
 
 	// What happened to the znode. If none of these is set, its data was changed.
 	created    bool
@@ -40,8 +40,8 @@ func (c *znodeChange) inZooKeeperTerms() string {
 	return "set " + c.fullPath
 }
 
-// inKafkaTerms describes what c means to Kafka, such as "broker 1 registers". It returns "" if there
-// is no such description, and so do the methods that it calls.
+// inKafkaTerms describes what c means to Kafka, such as "broker 1 registers". Like the describe
+// methods below, it returns "" if the change has no particular meaning to Kafka.
 func (c *znodeChange) inKafkaTerms() string {
 	if c.aclChanged {
 		return ""
@@ -70,33 +70,35 @@ func (c *znodeChange) inKafkaTerms() string {
 	return ""
 }
 
+// describePartitionState describes a change of leader or ISR, such as "orders-0: ISR 1,2 -> 1, leader 1".
 func (c *znodeChange) describePartitionState() string {
 	tp := c.ref.TopicPartition().String()
 	if c.deleted {
 		return tp + ": its state is deleted"
 	}
 
-	after, present, err := znode.DecodePartitionState(c.path, c.newData)
-	if !present || err != nil {
+	after, ok := decodeNewData(c, znode.DecodePartitionState)
+	if !ok {
 		return tp + ": its state cannot be read"
 	}
-	leader := "leader " + model.LeaderName(after.Leader)
+	leader := model.LeaderName(after.Leader)
 	isr := model.IDsOrNone(after.ISR)
 
-	before, present, err := znode.DecodePartitionState(c.path, c.oldData)
-	if c.oldData == nil || !present || err != nil {
-		return fmt.Sprintf("%s: %s, ISR %s", tp, leader, isr)
+	before, ok := decodeOldData(c, znode.DecodePartitionState)
+	if !ok {
+		return fmt.Sprintf("%s: leader %s, ISR %s", tp, leader, isr)
 	}
 
 	// Show the most important thing that has changed.
 	oldISR := model.IDsOrNone(before.ISR)
 	switch {
 	case before.Leader != after.Leader:
-		return fmt.Sprintf("%s: %s, ISR %s", tp, report.LeaderChange(before.Leader, after.Leader), isr)
+		return fmt.Sprintf("%s: leader %s -> %s, ISR %s", tp, model.LeaderName(before.Leader), leader, isr)
 	case oldISR != isr:
-		return fmt.Sprintf("%s: ISR %s -> %s, %s", tp, oldISR, isr, leader)
+		return fmt.Sprintf("%s: ISR %s -> %s, leader %s", tp, oldISR, isr, leader)
 	}
-	return fmt.Sprintf("%s: %s, ISR %s, leader epoch %d -> %d", tp, leader, isr, before.LeaderEpoch, after.LeaderEpoch)
+	return fmt.Sprintf("%s: leader %s, ISR %s, leader epoch %d -> %d",
+		tp, leader, isr, before.LeaderEpoch, after.LeaderEpoch)
 }
 
 // describeTopic describes a topic's creation, its deletion or a change to its replica assignment.
@@ -106,21 +108,24 @@ func (c *znodeChange) describeTopic() string {
 		return "topic " + topic + " is deleted"
 	}
 
-	after, present, err := znode.DecodeTopic(c.path, c.newData)
-	if !present || err != nil {
+	after, ok := decodeNewData(c, znode.DecodeTopic)
+	if !ok {
 		return ""
 	}
 	if c.created {
 		return fmt.Sprintf("topic %s is created with %s", topic, text.Plural(len(after.Partitions), "partition"))
 	}
 
-	before, present, err := znode.DecodeTopic(c.path, c.oldData)
-	if c.oldData == nil || !present || err != nil {
+	before, ok := decodeOldData(c, znode.DecodeTopic)
+	if !ok {
 		return "the assignment of topic " + topic + " changes"
 	}
 	return describeAssignmentChange(topic, &before, &after)
 }
 
+// describeAssignmentChange lists the first few partitions whose assignment has changed:
+//
+//	orders-0: replicas 1,2 -> 2,3; orders-1 is added on 1,3
 func describeAssignmentChange(topic string, before, after *znode.TopicAssignment) string {
 	var clauses []string
 	for i := range after.Partitions {
@@ -133,7 +138,8 @@ func describeAssignmentChange(topic string, before, after *znode.TopicAssignment
 		case !existed:
 			clauses = append(clauses, name+" is added on "+replicas)
 		case !slices.Equal(old.Replicas, p.Replicas):
-			clauses = append(clauses, fmt.Sprintf("%s: replicas %s -> %s", name, model.IDsOrNone(old.Replicas), replicas))
+			oldReplicas := model.IDsOrNone(old.Replicas)
+			clauses = append(clauses, fmt.Sprintf("%s: replicas %s -> %s", name, oldReplicas, replicas))
 		case old.IsBeingReassigned() && !p.IsBeingReassigned():
 			clauses = append(clauses, name+": reassignment ends")
 		}
@@ -157,15 +163,15 @@ func (c *znodeChange) describeBroker() string {
 
 func (c *znodeChange) describeController() string {
 	if c.deleted {
-		id, present, err := znode.DecodeController(c.path, c.oldData)
-		if c.oldData == nil || !present || err != nil {
+		id, ok := decodeOldData(c, znode.DecodeController)
+		if !ok {
 			return "there is no controller any more"
 		}
 		return fmt.Sprintf("broker %d is no longer the controller", id)
 	}
 
-	id, present, err := znode.DecodeController(c.path, c.newData)
-	if !present || err != nil {
+	id, ok := decodeNewData(c, znode.DecodeController)
+	if !ok {
 		return ""
 	}
 	return fmt.Sprintf("broker %d becomes the controller", id)
@@ -223,20 +229,22 @@ func (c *znodeChange) describeReassignmentRequest() string {
 	return "a reassignment is requested: " + text.FirstOf(clauses, maxChanges, ", ")
 }
 
-// describeConfig lists an entity's new settings, with any secrets masked.
+// describeConfig lists an entity's new settings, with any secrets masked:
+//
+//	settings of topic orders: cleanup.policy=compact, retention.ms=1000
 func (c *znodeChange) describeConfig() string {
 	entityType := strings.TrimSuffix(c.ref.Entity, "s") // "topics" becomes "topic"
-	subject := "settings of " + entityType + " " + c.ref.Name
+	entity := entityType + " " + c.ref.Name
 	if c.deleted {
-		return subject + " are deleted"
+		return "settings of " + entity + " are deleted"
 	}
 
 	config, err := znode.DecodeConfig(c.path, command.MaskedData(c.path, c.newData))
 	if err != nil {
-		return subject + " change"
+		return "settings of " + entity + " change"
 	}
 	if len(config) == 0 {
-		return subject + ": no overrides"
+		return "settings of " + entity + ": no overrides"
 	}
 
 	var settings []string
@@ -244,5 +252,20 @@ func (c *znodeChange) describeConfig() string {
 		settings = append(settings, name+"="+value)
 	}
 	slices.Sort(settings)
-	return subject + ": " + strings.Join(settings, ", ")
+	return "settings of " + entity + ": " + strings.Join(settings, ", ")
 }
+
+// decodeNewData decodes the znode's data after c. It reports false if the data is absent or malformed.
+func decodeNewData[T any](c *znodeChange, decode znodeDecoder[T]) (T, bool) {
+	value, present, err := decode(c.path, c.newData)
+	return value, present && err == nil
+}
+
+// decodeOldData is like decodeNewData for the data before c. It also reports false if that is unknown.
+func decodeOldData[T any](c *znodeChange, decode znodeDecoder[T]) (T, bool) {
+	value, present, err := decode(c.path, c.oldData)
+	return value, c.oldData != nil && present && err == nil
+}
+
+// A znodeDecoder is one of the Decode functions of package znode.
+type znodeDecoder[T any] func(path string, data []byte) (value T, present bool, err error)

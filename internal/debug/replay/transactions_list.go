@@ -8,7 +8,41 @@ import (
 	"kstate/internal/zk/datadir"
 )
 
-// Replayed is a ZooKeeper transaction in the form that "kstate replay" prints. It omits raw znode
+// ListTransactions reports, in order, each ZooKeeper transaction in dir that opt selects and each
+// problem found in the data. It calls report(txn, nil) for a transaction and report(nil, warning) for
+// a problem. It returns a source.EmptyRangeError if opt.To is before opt.From.
+func ListTransactions(dir *datadir.Dir, opt source.ReplayOptions, report func(*Replayed, *ReplayedDoubt) error) error {
+	span, err := source.SpanOf(dir, opt.From, opt.To)
+	if err != nil {
+		return err
+	}
+
+	if span.StartMissing {
+		warning := &ReplayedDoubt{
+			Doubt: string(datadir.Missing),
+			What:  fmt.Sprintf("the logs begin only at %s", dir.First),
+		}
+		if err := report(nil, warning); err != nil {
+			return err
+		}
+	}
+
+	// The first pass finds out which broker owns each session, and the second one reports.
+	d := newDescriber(strings.TrimRight(opt.Chroot, "/"))
+	firstPass := d.learnBrokerSession
+	secondPass := func(step datadir.Step) error {
+		if anomaly := step.Doubt; anomaly != nil {
+			return report(nil, warningOfAnomaly(anomaly))
+		}
+		if txn := d.describe(&step); txn != nil {
+			return report(txn, nil)
+		}
+		return nil // the transaction is unrelated to the cluster under opt.Chroot
+	}
+	return dir.Replay(span.From, span.To, firstPass, secondPass)
+}
+
+// A Replayed is a ZooKeeper transaction in the form that "kstate replay" prints. It omits raw znode
 // data, which may contain secrets.
 type Replayed struct {
 	Zxid    string `json:"zxid"`             // in hexadecimal, such as "0x3f"
@@ -27,24 +61,27 @@ type Replayed struct {
 	Doubt string `json:"doubt,omitempty"` // "undecided" or "lost" if it may not have taken effect
 }
 
-// Who returns the transaction's author for display. This is the broker that owns the session, if
-// known. Otherwise it is the session ID, or "ZooKeeper" if there is no session.
-func (x *Replayed) Who() string {
+// noZooKeeperSession is the session ID of a transaction that no client made.
+const noZooKeeperSession = "0x0"
+
+// Who returns the transaction's author for display: "broker 2" if the session's owner is known,
+// "ZooKeeper" if there is no session, and otherwise the session, as in "session 0x1000a".
+func (t *Replayed) Who() string {
 	switch {
-	case x.Broker != nil:
-		return fmt.Sprintf("broker %d", *x.Broker)
-	case x.Session == "0x0":
+	case t.Broker != nil:
+		return fmt.Sprintf("broker %d", *t.Broker)
+	case t.Session == noZooKeeperSession:
 		return "ZooKeeper"
 	}
-	return "session " + x.Session
+	return "session " + t.Session
 }
 
-// Text returns x.What, prefixed with x.Doubt in parentheses if that is set.
-func (x *Replayed) Text() string {
-	if x.Doubt != "" {
-		return "(" + x.Doubt + ") " + x.What
+// Text returns the transaction's effect for display, with any caveat: "(lost) broker 2 registers".
+func (t *Replayed) Text() string {
+	if t.Doubt != "" {
+		return "(" + t.Doubt + ") " + t.What
 	}
-	return x.What
+	return t.What
 }
 
 // A ReplayedOp is one operation in a ZooKeeper multi transaction.
@@ -56,50 +93,19 @@ type ReplayedOp struct {
 
 // A ReplayedDoubt describes a part of ZooKeeper's data that is damaged, missing or uncertain.
 type ReplayedDoubt struct {
-	Doubt  string `json:"doubt"` // the kind of problem
+	Doubt  string `json:"doubt"` // the kind of problem, such as "missing"
 	File   string `json:"file,omitempty"`
-	Offset int64  `json:"offset,omitempty"`
-	From   string `json:"from,omitempty"` // the first affected zxid
-	To     string `json:"to,omitempty"`   // the last affected zxid
-	What   string `json:"what"`
+	Offset int64  `json:"offset,omitempty"` // the position in File
+	From   string `json:"from,omitempty"`   // the first affected zxid
+	To     string `json:"to,omitempty"`     // the last affected zxid
+	What   string `json:"what"`             // the problem, in words
 }
 
-// ListTransactions calls report, in order, for each transaction in dir that opt selects and for
-// each problem found in the data. In each call, one of the two arguments is nil. ListTransactions
-// returns a source.EmptyRangeError if opt.To is before opt.From.
-func ListTransactions(dir *datadir.Dir, opt source.ReplayOptions, report func(*Replayed, *ReplayedDoubt) error) error {
-	span, err := source.SpanOf(dir, opt.From, opt.To)
-	if err != nil {
-		return err
+func warningOfAnomaly(a *datadir.Anomaly) *ReplayedDoubt {
+	warning := &ReplayedDoubt{Doubt: string(a.Kind), File: a.File, Offset: a.Offset, What: a.String()}
+	if hasZxidRange := a.To != 0; hasZxidRange {
+		warning.From = source.Hex(a.From)
+		warning.To = source.Hex(a.To)
 	}
-
-	if span.StartMissing {
-		doubt := &ReplayedDoubt{
-			Doubt: string(datadir.Missing),
-			What:  fmt.Sprintf("the logs begin only at %s", dir.First),
-		}
-		if err := report(nil, doubt); err != nil {
-			return err
-		}
-	}
-
-	d := newDescriber(strings.TrimRight(opt.Chroot, "/"))
-	return dir.Replay(span.From, span.To, d.noteBrokerSession, func(step datadir.Step) error {
-		if step.Doubt != nil {
-			return report(nil, doubtOf(step.Doubt))
-		}
-		if txn := d.describe(&step); txn != nil {
-			return report(txn, nil)
-		}
-		return nil
-	})
-}
-
-func doubtOf(a *datadir.Anomaly) *ReplayedDoubt {
-	doubt := &ReplayedDoubt{Doubt: string(a.Kind), File: a.File, Offset: a.Offset, What: a.String()}
-	if a.To != 0 {
-		doubt.From = source.Hex(a.From)
-		doubt.To = source.Hex(a.To)
-	}
-	return doubt
+	return warning
 }

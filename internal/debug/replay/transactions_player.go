@@ -15,21 +15,22 @@ import (
 
 // A transactionPlayer feeds one Kafka cluster's ZooKeeper transactions to a Player.
 //
-// Package datadir shows each transaction with the tree as it was before. To see what a transaction
-// did, the transactionPlayer keeps it pending until the next one arrives, and then reads the znodes
-// that it touched.
+// Package datadir supplies each transaction in a datadir.Step, together with ZooKeeper's state before
+// it. To see what a transaction did, the transactionPlayer keeps it pending until the next one
+// arrives, and then reads the znodes that it touched.
 type transactionPlayer struct {
-	*describer
+	*describer // has the chroot, and puts transactions into words
 	player     *Player
-	inferSteps bool   // infer the controller's steps from its writes
-	onlyPath   string // if set, the only znode to play
-	window     writeWindow
+	inferSteps bool        // also infer what the controller did, from its writes
+	onlyPath   string      // if set, the only znode to play
+	window     writeWindow // excludes the transactions that are too old to fit in memory
 
-	// A gap in the logs replaces both of these.
-	server *datadir.State // all of ZooKeeper's data, which datadir updates in place
-	znodes *Znodes        // the cluster's part of it; nil before the first transaction
+	// Both are nil before the first transaction. A gap in the logs replaces them.
+	server  *datadir.State // all of ZooKeeper's data, which datadir updates in place
+	cluster *Znodes        // plays the writes to the Kafka cluster's part of that data
 
-	pending pendingWrite
+	pending      pendingWrite
+	warnedOfSkip bool // the user has been told that window excludes some transactions
 }
 
 // A pendingWrite is a transaction whose effect on the znodes isn't visible yet.
@@ -44,43 +45,74 @@ func (w *pendingWrite) isEmpty() bool { return len(w.paths) == 0 }
 // play plays the transactions in the span.
 func (t *transactionPlayer) play(dir *datadir.Dir, span source.Span) error {
 	if span.StartMissing {
-		t.player.Doubt(string(datadir.Missing), fmt.Sprintf("the logs begin only at %s", dir.First))
+		t.warnOfMissingData(fmt.Sprintf("the logs begin only at %s", dir.First))
 	}
 
-	// The first pass collects what has to be known in advance, and the second one plays.
-	firstPass := func(txn *datadir.Txn) {
-		t.noteBrokerSession(txn)
-		t.window.add(txn)
-	}
-
-	warnedOfSkip := false
-	secondPass := func(step datadir.Step) error {
-		t.playPendingWrite()
-
-		switch {
-		case step.Doubt != nil:
-			t.player.Doubt(string(step.Doubt.Kind), step.Doubt.String())
-		case t.window.includes(step.Txn.Zxid):
-			t.setPending(&step)
-		case !warnedOfSkip:
-			t.player.Doubt(string(datadir.Cut), Earlier)
-			warnedOfSkip = true
-		}
-		return t.player.Err()
-	}
-
-	err := dir.Replay(span.From, span.To, firstPass, secondPass)
+	err := dir.Replay(span.From, span.To, t.preview, t.visit)
 	t.playPendingWrite()
-	t.znodes.Close()
+	t.cluster.Close() // does nothing if it is nil
 	return err
+}
+
+// preview collects what has to be known in advance. It sees all transactions before visit sees any.
+func (t *transactionPlayer) preview(txn *datadir.Txn) {
+	t.learnBrokerSession(txn)
+	t.window.add(txn)
+}
+
+// visit plays the previous transaction, and then handles step, which holds either the next
+// transaction or an anomaly in the logs.
+func (t *transactionPlayer) visit(step datadir.Step) error {
+	t.playPendingWrite()
+
+	switch anomaly := step.Doubt; {
+	case anomaly != nil:
+		t.player.Doubt(string(anomaly.Kind), anomaly.String())
+	case t.window.includes(step.Txn.Zxid):
+		// The state is a different object only at the first transaction and after a gap.
+		if step.Before != t.server {
+			t.restartFrom(&step)
+		}
+		t.setPending(&step)
+	case !t.warnedOfSkip:
+		t.player.Doubt(string(datadir.Cut), Earlier)
+		t.warnedOfSkip = true
+	}
+	return t.player.Err()
+}
+
+// restartFrom starts playback afresh from the znodes as they were before the step's transaction.
+func (t *transactionPlayer) restartFrom(step *datadir.Step) {
+	t.cluster.Close()
+	t.server = step.Before
+
+	treeIsComplete := step.Whole
+	t.cluster = t.player.Begin(t.copyPlayedZnodes(), step.Txn.Time, t.inferSteps && treeIsComplete)
+	if !treeIsComplete {
+		t.warnOfMissingData(fmt.Sprintf(
+			"no snapshot has the tree before %s, so only what is written from there on is shown",
+			source.Hex(step.Txn.Zxid)))
+	}
+}
+
+// copyPlayedZnodes returns a tree of the server's znodes that should be played, without the chroot.
+func (t *transactionPlayer) copyPlayedZnodes() znodes.Tree {
+	tree := znodes.New()
+	t.server.Tree.Walk(chrootZnode(t.chroot), func(fullPath string, _ *znodes.Node) bool {
+		if path, ok := t.playedPath(fullPath); ok {
+			tree.Apply(new(t.readZnode(path)))
+		}
+		return true
+	})
+	return tree
+}
+
+func (t *transactionPlayer) warnOfMissingData(text string) {
+	t.player.Doubt(string(datadir.Missing), text)
 }
 
 // setPending makes the step's transaction the pending write, if it changes the cluster's znodes.
 func (t *transactionPlayer) setPending(step *datadir.Step) {
-	if step.Before != t.server {
-		t.beginTree(step)
-	}
-
 	paths := t.changedPaths(step.Txn)
 	if paths == nil {
 		return
@@ -91,8 +123,9 @@ func (t *transactionPlayer) setPending(step *datadir.Step) {
 	}
 
 	write := &history.Written{Who: txn.Who(), What: txn.Text(), Zxid: txn.Zxid, Session: txn.Session, Paths: paths}
+	mayBeUncommitted := txn.Doubt != ""
 	t.pending = pendingWrite{
-		record: history.Record{At: txn.At, Input: write, Inferred: txn.Doubt != ""},
+		record: history.Record{At: txn.At, Input: write, Inferred: mayBeUncommitted}, // shown as uncertain
 		zxid:   step.Txn.Zxid,
 		paths:  paths,
 	}
@@ -108,33 +141,13 @@ func (t *transactionPlayer) playPendingWrite() {
 	for _, path := range t.pending.paths {
 		changes = append(changes, t.readZnode(path))
 	}
-	t.znodes.Write(t.pending.record, t.pending.zxid, changes)
+	t.cluster.Write(t.pending.record, t.pending.zxid, changes)
 	t.pending = pendingWrite{}
-}
-
-// beginTree starts playback afresh from the tree before the step, at the beginning or after a gap.
-func (t *transactionPlayer) beginTree(step *datadir.Step) {
-	t.znodes.Close()
-	t.server = step.Before
-
-	tree := znodes.New()
-	t.server.Tree.Walk(max(t.chroot, "/"), func(fullPath string, _ *znodes.Node) bool {
-		if path, ok := t.playedPath(fullPath); ok {
-			tree.Apply(new(t.readZnode(path)))
-		}
-		return true
-	})
-
-	t.znodes = t.player.Begin(tree, step.Txn.Time, t.inferSteps && step.Whole)
-	if !step.Whole {
-		t.player.Doubt(string(datadir.Missing),
-			"no snapshot has the tree before "+source.Hex(step.Txn.Zxid)+", so only what is written from there on is shown")
-	}
 }
 
 // changedPaths returns the distinct paths of the played znodes that txn changes, without the chroot.
 func (t *transactionPlayer) changedPaths(txn *datadir.Txn) []string {
-	fullPaths := slices.Clone(txn.Ephemeral)
+	fullPaths := slices.Clone(txn.Ephemeral) // deleted because their session ends
 	for _, op := range txn.Ops {
 		if op.Type != datadir.Check && !txn.Failed {
 			fullPaths = append(fullPaths, op.Path)
@@ -172,7 +185,7 @@ func (t *transactionPlayer) readZnode(path string) model.Znode {
 	z := t.server.Tree.Znode(t.chroot + path)
 	z.Path = path
 
-	// The server also uses the owner field to mark container and TTL znodes.
+	// The server also uses the owner field to mark container and TTL znodes. Keep only a real session ID.
 	z.Stat.EphemeralOwner = datadir.Session(&znodes.Node{Owner: z.Stat.EphemeralOwner})
 	return z
 }

@@ -10,6 +10,10 @@ import (
 	"kstate/model/znode"
 )
 
+// This file summarizes a ZooKeeper transaction in one line. It splits the transaction into one
+// znodeChange for each znode, and joins their descriptions. A datadir.Step holds the transaction
+// together with ZooKeeper's state before it.
+
 // maxChanges is how many changes of one transaction are described. A session can own thousands of
 // znodes, and a topic can have thousands of partitions. The JSON output still lists all paths.
 const maxChanges = 20
@@ -29,18 +33,7 @@ func (d *describer) summarize(step *datadir.Step) string {
 	if txn.Type == datadir.CloseSession {
 		clauses = append(clauses, describeSessionEnd(txn))
 	}
-
-	// List the changes that mean something to Kafka first. Otherwise, the loss of a broker could
-	// be cut off behind the other znodes of its session.
-	var generic []string
-	for _, c := range d.changes(step) {
-		if summary := c.inKafkaTerms(); summary != "" {
-			clauses = append(clauses, summary)
-		} else {
-			generic = append(generic, c.inZooKeeperTerms())
-		}
-	}
-	clauses = append(clauses, generic...)
+	clauses = appendChangeClauses(clauses, d.changes(step))
 
 	if len(clauses) == 0 {
 		return "nothing changed"
@@ -48,8 +41,23 @@ func (d *describer) summarize(step *datadir.Step) string {
 	return text.FirstOf(clauses, maxChanges, "; ")
 }
 
+// appendChangeClauses appends a description of each change to clauses. The changes that mean something
+// to Kafka come first. Otherwise, the loss of a broker could be cut off behind the other znodes of
+// its session.
+func appendChangeClauses(clauses []string, changes []*znodeChange) []string {
+	var generic []string
+	for _, c := range changes {
+		if clause := c.inKafkaTerms(); clause != "" {
+			clauses = append(clauses, clause)
+		} else {
+			generic = append(generic, c.inZooKeeperTerms())
+		}
+	}
+	return append(clauses, generic...)
+}
+
 func describeSessionEnd(txn *datadir.Txn) string {
-	madeByServer := txn.Cxid == 0
+	madeByServer := txn.Cxid == 0 // only a client numbers its requests
 	if madeByServer {
 		return "session has expired"
 	}
@@ -63,8 +71,9 @@ func describeFailure(txn *datadir.Txn) string {
 		return txn.Code.String()
 	}
 
-	for i := range txn.Ops {
-		if op := &txn.Ops[i]; op.Type == datadir.Refused && op.Code != model.CodeOK {
+	// ZooKeeper logs the operations before the failed one as refused too, but with the code OK.
+	for i, op := range txn.Ops {
+		if op.Type == datadir.Refused && op.Code != model.CodeOK {
 			return fmt.Sprintf("%s in part %d of %d", op.Code, i+1, len(txn.Ops))
 		}
 	}
@@ -75,6 +84,8 @@ func describeFailure(txn *datadir.Txn) string {
 // into one change, because Kafka often creates a znode and sets its data in a single transaction.
 func (d *describer) changes(step *datadir.Step) []*znodeChange {
 	var list []*znodeChange
+
+	// changeFor returns the change to the znode at path, and adds it to list if it is new.
 	changeFor := func(path string) *znodeChange {
 		if i := slices.IndexFunc(list, func(c *znodeChange) bool { return c.fullPath == path }); i >= 0 {
 			return list[i]
@@ -84,8 +95,8 @@ func (d *describer) changes(step *datadir.Step) []*znodeChange {
 		return c
 	}
 
-	for i := range step.Txn.Ops {
-		switch op := &step.Txn.Ops[i]; op.Type {
+	for _, op := range step.Txn.Ops {
+		switch op.Type {
 		case datadir.Check:
 			// A version check changes nothing.
 		case datadir.Delete, datadir.DeleteContainer:
@@ -101,6 +112,7 @@ func (d *describer) changes(step *datadir.Step) []*znodeChange {
 		}
 	}
 
+	// The end of a session deletes its ephemeral znodes.
 	for _, path := range step.Txn.Ephemeral {
 		changeFor(path).deleted = true
 	}
