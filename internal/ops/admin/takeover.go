@@ -41,8 +41,15 @@ func (d *draft) planTakeover(e Engine) {
 	p.failover.kind = engineTakeover
 	p.failover.engineID = e.ID()
 	p.failover.fixes = e.Fixes() // the bugs of Kafka's controller that the engine doesn't have
-	p.failover.oldController = engine.NoController
 
+	// The engine says how it differs from the brokers' controller. Its warnings replace those of newDraft, which
+	// may claim that nothing will happen until a controller is elected.
+	notes, warnings, refusal := e.Terms()
+	p.Notes = notes
+	p.Warnings = command.OtherWarnings(warnings...)
+
+	// Terms may query the brokers, which can take a while, so read the controller afterwards.
+	p.failover.oldController = engine.NoController
 	controller := d.get(znode.ControllerPath)
 	if !controller.Missing {
 		// If the znode is invalid, newDraft has already refused the plan.
@@ -50,11 +57,6 @@ func (d *draft) planTakeover(e Engine) {
 		p.What = fmt.Sprintf("take over from broker %d as the controller", p.failover.oldController)
 	}
 
-	// The engine says how it differs from the brokers' controller. Its warnings replace those of newDraft, which
-	// may claim that nothing will happen until a controller is elected.
-	notes, warnings, refusal := e.Terms()
-	p.Notes = notes
-	p.Warnings = command.OtherWarnings(warnings...)
 	if refusal != nil {
 		const checkName = "kstate can stand in for the brokers' controller"
 		d.refuse(checkName, "%v", refusal)
