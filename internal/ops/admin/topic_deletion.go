@@ -18,7 +18,7 @@ func (p *Planner) DeleteTopic(topic string) (*Plan, error) {
 	d := p.newDraft("delete topic "+topic, topic)
 	d.plan.Topics = []string{topic}
 
-	// Losing the records is what the operator asks for, so this plan needs no --accept-data-loss.
+	// Losing the topic's records is what the operator asks for, so that alone needs no --accept-data-loss.
 	d.plan.Risk = command.MayLoseData
 	d.plan.Erases = true
 	d.plan.namesLoss = true
