@@ -131,12 +131,11 @@ func describeLosslessAlternative(v *model.View, plan *command.LeaderPlan) string
 	}
 	slices.Sort(toStart)
 
-	switch len(toStart) {
-	case 0:
+	if len(toStart) == 0 {
 		return ""
-	case 1:
-		return fmt.Sprintf("To avoid data loss, start broker %d instead, if it still has its data.", toStart[0])
 	}
-	return fmt.Sprintf("To avoid data loss, start brokers %s instead, if they still have their data.",
-		model.JoinIDs(toStart))
+	return text.Pluralf(len(toStart),
+		"To avoid data loss, start %s instead, if it still has its data.",
+		"To avoid data loss, start %s instead, if they still have their data.",
+		model.NameBrokers(toStart))
 }

@@ -26,7 +26,7 @@ func TestUncleanElectionNamesBrokersToStartInstead(t *testing.T) {
 		{
 			name: "each partition needs its own broker",
 			isrs: [][]int32{{3}, {2}},
-			want: "To avoid data loss, start brokers 2,3 instead, if they still have their data.",
+			want: "To avoid data loss, start brokers 2 and 3 instead, if they still have their data.",
 		},
 	}
 	for _, tt := range tests {

@@ -31,7 +31,7 @@ func (d *draft) placeReplicas(brokers []model.Broker, spec placementSpec) [][]in
 	lists, err := engine.PlaceReplicas(brokers, spec.count, spec.replicationFactor,
 		spec.firstPartition, spec.startIndex, spec.replicaShift)
 	if err == nil {
-		d.pass(what, "using brokers %s", model.JoinIDs(ids))
+		d.pass(what, "using %s", model.NameBrokers(ids))
 		return lists
 	}
 
@@ -100,9 +100,9 @@ func (d *draft) checkLive(replicaLists [][]int32, liveBrokers []model.Broker) {
 	case 0:
 		d.pass(what, "%s", model.IDsOrNone(live))
 	case 1:
-		d.refuse(what, "broker %s is down or does not exist; choose from %s", model.JoinIDs(down), model.IDsOrNone(live))
+		d.refuse(what, "%s is down or does not exist; choose from %s", model.NameBrokers(down), model.IDsOrNone(live))
 	default:
-		d.refuse(what, "brokers %s are down or do not exist; choose from %s", model.JoinIDs(down), model.IDsOrNone(live))
+		d.refuse(what, "%s are down or do not exist; choose from %s", model.NameBrokers(down), model.IDsOrNone(live))
 	}
 }
 
