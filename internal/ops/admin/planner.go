@@ -38,7 +38,7 @@ type Planner struct {
 	random    io.Reader           // the source of randomID; nil means crypto/rand
 	confirmed *command.LeaderPlan // the first plan's leader changes, while the second is being made
 
-	// What the brokers report. Administrator.queryBrokers sets these before each plan.
+	// What the brokers report. Administrator.queryBrokersAbout sets these before each plan.
 	queryResult
 	findReaders func(topic string) probe.Readers // asks the brokers who reads a topic; nil if it can't
 }

@@ -79,9 +79,6 @@ func (c *Operation) loadBrokerResponses() error {
 	return nil
 }
 
-// queryBrokers gives the Planner the brokers' current responses about all topics.
-func (a *Administrator) queryBrokers() error { return a.queryBrokersAbout(source.ControllerZnodes) }
-
 // queryBrokersAbout gives the Planner the brokers' current responses, or those in the saved snapshot. A
 // failure to query them is not an error, because the plan warns of it.
 func (a *Administrator) queryBrokersAbout(extent source.Extent) error {

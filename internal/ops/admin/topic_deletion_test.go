@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"kstate/internal/cluster/probe"
+	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
 	"kstate/internal/config"
 	"kstate/model/znode"
@@ -49,7 +50,7 @@ func TestDeletionNamesBrokersThatAutoCreateTopics(t *testing.T) {
 		Brokers: map[int32]*state.BrokerAnswer{1: autoCreate("false"), 2: autoCreate("true"), 3: autoCreate("false")},
 	})
 	admin := &Administrator{Ctx: t.Context(), Planner: newPlanner(testCluster()), Saved: snap}
-	if err := admin.queryBrokers(); err != nil {
+	if err := admin.queryBrokersAbout(source.ControllerZnodes); err != nil {
 		t.Fatal(err)
 	}
 
