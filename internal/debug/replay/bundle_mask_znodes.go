@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"strings"
 
+	"kstate/internal/cluster/state"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
 	"kstate/model/znode"
@@ -34,7 +35,19 @@ func (m *masker) maskZnode(z model.Znode) (masked bundleZnode, ok bool) {
 	if !isCached {
 		data = m.maskData(z.Path, z.Data)
 	}
-	return bundleZnode{Path: path, Data: string(data), Stat: z.Stat, Missing: z.Missing, Err: z.Err}, true
+	return bundleZnode{Path: path, Data: string(data), Stat: z.Stat, Missing: z.Missing, Err: m.maskError(z.Err)}, true
+}
+
+// maskError returns the reason why a znode couldn't be read, as it appears in a bundle. The text may
+// have the znode's path or a server's address, so only a permission error stays recognizable.
+func (m *masker) maskError(reason string) string {
+	switch {
+	case reason == "" || !m.masksNames():
+		return reason
+	case state.CodeOfStoredError(reason) == model.CodeNoAuth:
+		return "NoAuth" // as tree files spell it
+	}
+	return maskedText
 }
 
 // cachedData looks up the masked data of z in the bundle's snapshot, which is masked before the
