@@ -13,16 +13,18 @@ import (
 type leadershipTree struct {
 	tree znodes.Tree
 
-	// The cache is keyed by the znode's data alone, not by its path or version.
-	cachedData  []byte
-	cachedState *model.LeaderIsrAndControllerEpoch // decoded from cachedData
+	// The path is no part of the cache's key, because the decoded state doesn't depend on it.
+	cachedData    []byte
+	cachedVersion int32
+	cachedState   *model.LeaderIsrAndControllerEpoch // decoded from cachedData
 }
 
 // leadership returns the contents of tp's state znode, or nil if it is missing or malformed.
 func (t *leadershipTree) leadership(tp model.TopicPartition) *model.LeaderIsrAndControllerEpoch {
 	z := t.tree.Znode(znode.TopicPartitionStatePath(tp))
-	if !bytes.Equal(z.Data, t.cachedData) {
+	if !bytes.Equal(z.Data, t.cachedData) || z.Stat.Version != t.cachedVersion {
 		t.cachedData = z.Data
+		t.cachedVersion = z.Stat.Version
 		t.cachedState = decodeLeadershipZnode(z)
 	}
 	return t.cachedState
