@@ -12,7 +12,8 @@ import (
 // no decisions of its own, so it works with journals from any kstate release.
 //
 // This file applies inputs and steps. The results of ZooKeeper calls are applied in
-// journal_znodes.go, and journal_unrecorded.go infers what a journal leaves out.
+// journal_znodes.go, and journal_unrecorded.go and journal_omitted_fields.go infer what a journal
+// leaves out.
 type controllerMemory struct {
 	*partialCluster // the brokers, the topics, and who the controller is
 
