@@ -62,8 +62,7 @@ func (c *Operation) checkBrokersWereQueried() error {
 	reassignment := &c.plan.reassignment
 	choosesReplicas := len(reassignment.partitions) > 0 && !reassignment.onlyCancels
 	choosesLeaders := c.plan.batches != nil
-	noBrokerResponded := c.admin.Planner.queryFailure.Total
-	if noBrokerResponded && (choosesReplicas || choosesLeaders) {
+	if (choosesReplicas || choosesLeaders) && c.admin.Planner.queryFailure.Total {
 		return source.Unknown(fmt.Errorf("nothing was written: %w", ErrBrokersUnchecked))
 	}
 	return nil
