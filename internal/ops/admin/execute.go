@@ -85,7 +85,6 @@ func sendTransaction(ctx context.Context, conn *zkwatch.Conn, p *Plan, timeout t
 // respond, failure describes that. If kstate can't send the transaction at all, err says why. Both are
 // nil if it was applied.
 func tryTransaction(ctx context.Context, conn *zkwatch.Conn, p *Plan, ops []model.Op) (failure *WriteError, err error) {
-	// An error that concerns the whole transaction names the first write, rather than a version check.
 	writes := slices.DeleteFunc(slices.Clone(ops), func(op model.Op) bool { return !op.Kind.Writes() })
 	if err := conn.Gate().Permit(writes...); err != nil {
 		return nil, err
@@ -111,8 +110,8 @@ func tryTransaction(ctx context.Context, conn *zkwatch.Conn, p *Plan, ops []mode
 	}
 	failure = &WriteError{Op: ops[i], Code: result.Ops[i].Code}
 	if failure.lostConnection() {
-		failure.Op = writes[0]
-		return failure, nil // the caller explains it
+		failure.Op = writes[0] // the first operation may be a version check, which has not failed
+		return failure, nil    // the caller explains it
 	}
 	failure.Why = p.explainRejectedOp(conn, failure.Op, failure.Code)
 	return failure, nil
