@@ -6,7 +6,7 @@ import (
 )
 
 // Every finding of Check has a kind, such as "topic-without-id". A rule defines what all findings of
-// one kind share. The rules themselves are in kinds_errors.go and kinds_warnings.go.
+// one kind share. The rules themselves are in errorKinds, warningKinds and noteKinds.
 
 // A Severity says how serious a finding is. It is determined by the finding's kind.
 type Severity string
