@@ -7,6 +7,7 @@ import (
 
 	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/command"
 	"kstate/model/znode"
 )
 
@@ -169,4 +170,12 @@ func (d *draft) runningMoves() (running []model.TopicPartition, unreadable []str
 		}
 	}
 	return running, unreadable
+}
+
+func reassignmentLine(tp model.TopicPartition, from, to []int32) string {
+	return reassignmentResult(tp, from, to).String()
+}
+
+func reassignmentResult(tp model.TopicPartition, from, to []int32) command.Expectation {
+	return command.ExpectationFor(tp, fmt.Sprintf("replicas %s -> %s", model.JoinIDs(from), model.JoinIDs(to)))
 }

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"kstate/model"
-	"kstate/model/command"
 	"kstate/model/znode"
 )
 
@@ -20,9 +19,6 @@ import (
 
 // viaZooKeeper is the route of a change that is written as a znode.
 const viaZooKeeper = ""
-
-// maxListed is how many partitions or topics a request or a message lists before it counts the rest.
-const maxListed = 10
 
 // addRequest describes a request in the plan, with a title and one line for each partition. A plan that runs in
 // batches may describe several requests, but only the first is stored in Plan.Ask.
@@ -106,40 +102,4 @@ func (p *Plan) SameCluster(reportedID, via string) {
 		return
 	}
 	p.pass(checkName, fmt.Sprintf("%s belongs to cluster %s", via, reportedID))
-}
-
-func reassignmentLine(tp model.TopicPartition, from, to []int32) string {
-	return reassignmentResult(tp, from, to).String()
-}
-
-func reassignmentResult(tp model.TopicPartition, from, to []int32) command.Expectation {
-	return command.ExpectationFor(tp, fmt.Sprintf("replicas %s -> %s", model.JoinIDs(from), model.JoinIDs(to)))
-}
-
-// topicsOf returns the topics of the partitions, sorted and without duplicates.
-func topicsOf(partitions []model.TopicPartition) []string {
-	var topics []string
-	for _, tp := range partitions {
-		topics = append(topics, tp.Topic)
-	}
-	slices.Sort(topics)
-	return slices.Compact(topics)
-}
-
-// WhyElectionUnavailable explains why an election with strategy s can't be requested on a live cluster
-// and what to do instead. It returns "" if the election can be requested.
-func WhyElectionUnavailable(s model.Strategy) string {
-	switch s {
-	case model.PreferredStrategy, model.OfflineUncleanStrategy:
-		return ""
-	case model.OfflineStrategy:
-		return "an offline election can't be requested. " +
-			"The controller runs one automatically when a leader fails or a broker in the ISR starts. " +
-			"For advice, run kstate why partition. If you accept data loss, pass --strategy unclean"
-	case model.ReassignStrategy:
-		return "this election runs as part of a reassignment, so use kstate reassign. " +
-			"When the old leader is removed, the first new replica becomes the leader"
-	}
-	return "this election runs as part of a controlled shutdown. " +
-		"Stop the broker (SIGTERM, kafka-server-stop), and the controller will elect new leaders"
 }
