@@ -5,7 +5,6 @@ import (
 	"errors"
 	"maps"
 	"slices"
-	"strings"
 	"sync"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -109,9 +108,4 @@ func AskTopicIDs(ctx context.Context, c *client.Client, nodes map[int32]*Node) m
 		}
 	}
 	return nil
-}
-
-// isOn reports whether a boolean setting is true.
-func isOn(settings map[string]string, name string) bool {
-	return strings.EqualFold(strings.TrimSpace(settings[name]), "true")
 }

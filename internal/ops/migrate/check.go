@@ -1,7 +1,6 @@
 package migrate
 
 import (
-	"errors"
 	"slices"
 
 	"kstate/internal/cluster/state"
@@ -134,18 +133,19 @@ func (c *checker) warnBeforeElections() {
 	}
 }
 
-// decodeProblem describes what is wrong with a znode's data, without the znode's path.
-func decodeProblem(err error) string {
-	if bad, ok := errors.AsType[*znode.DecodeError](err); ok {
-		return bad.Problem()
-	}
-	return err.Error()
+// kindsEndangeredByElection lists the findings about topics whose ID in ZooKeeper is missing, wrong or
+// unreadable. If another broker becomes the controller, such a topic may lose its data. These kinds are
+// reported first, because repairTopicsFirst refers to "the topics above".
+var kindsEndangeredByElection = []string{"topic-without-id", "topic-id-differs", "topic-znode-unreadable"}
+
+// kindsFixedByElection lists the findings whose fix makes another broker the controller, perhaps
+// through a restart.
+var kindsFixedByElection = []string{
+	"stale-migration-znode", "kraft-controller-epoch-too-high", "controller-znode-unreadable",
+	"controller-epoch-missing", "no-broker-registered", "broker-registration-persistent",
+	"broker-znode-unreadable", "broker-lacks-inter-broker-listener", "partition-without-state",
+	"protocol-too-old", "protocols-differ", "state-epoch-above-controller-epoch",
 }
 
-// isHidden reports whether kstate can't know what a znode contains or whether it exists.
-func (c *checker) isHidden(path string) bool {
-	if znodeErr, ok := c.cluster.ZnodeError(path); ok {
-		return znodeErr.ReadFailed
-	}
-	return c.cluster.Lookup(path).Err != ""
-}
+// repairTopicsFirst precedes a fix that elects a new controller, if that endangers a topic.
+const repairTopicsFirst = "First write back what the topics above have lost, because this elects a new controller. "

@@ -187,13 +187,3 @@ func (p *Process) mappedListeners() []string {
 	}
 	return slices.Concat(securityProtocols, controllerListeners)
 }
-
-// listenerNames returns the upper-case names in a setting whose entries have the form NAME,
-// NAME:PROTOCOL or NAME://ADDRESS.
-func (p *Process) listenerNames(setting string) (names []string) {
-	for _, entry := range splitList(p.Settings[setting]) {
-		name, _, _ := strings.Cut(entry, ":")
-		names = append(names, strings.ToUpper(strings.TrimSpace(name)))
-	}
-	return names
-}

@@ -1,6 +1,7 @@
 package migrate
 
 import (
+	"errors"
 	"strings"
 
 	"kstate/model"
@@ -96,4 +97,20 @@ func (c *checker) checkACL(z model.Znode, root string) {
 	if err := znode.CheckACL(z.Path, z.Data); err != nil {
 		c.add("acl-malformed", z.Path).because(decodeProblem(err))
 	}
+}
+
+// decodeProblem describes what is wrong with a znode's data, without the znode's path.
+func decodeProblem(err error) string {
+	if bad, ok := errors.AsType[*znode.DecodeError](err); ok {
+		return bad.Problem()
+	}
+	return err.Error()
+}
+
+// isHidden reports whether kstate can't know what a znode contains or whether it exists.
+func (c *checker) isHidden(path string) bool {
+	if znodeErr, ok := c.cluster.ZnodeError(path); ok {
+		return znodeErr.ReadFailed
+	}
+	return c.cluster.Lookup(path).Err != ""
 }

@@ -74,17 +74,3 @@ func (st *Status) blockingBrokers() (ids []string, known bool) {
 const unverifiedUnknown = "whether the migration is finalized: kstate could not read the metadata log, " +
 	"which needs a login with ClusterAction, and records that no snapshot has replaced. " +
 	"Since Kafka 3.9.3, a broker that is still registered in ZooKeeper mode prevents finalizing, even if it is down"
-
-// unverifiedPhaseText describes the phase if kstate can't verify that the migration is finalized.
-const unverifiedPhaseText = "the migration may be finalized: the active controller has no migration flag"
-
-// unverifiedRollbackAdvice follows the statement that the migration may be finalized.
-const unverifiedRollbackAdvice = "If so, there is no way back"
-
-// blockedRollbackReason says why a rollback is unsafe while a broker blocks the finalization. Its
-// argument is the step that gives the controllers their migration flag back.
-const blockedRollbackReason = "the active controller does not keep ZooKeeper up to date. First %s. A failover to a controller without the flag may finalize the migration"
-
-// verifyFinalizedStep is the next step if kstate can't verify that the migration is finalized. Its
-// argument is the step after that. 3 stands for POST_MIGRATION; see stateFinalized.
-const verifyFinalizedStep = "check that the active controller's metric ZkMigrationState is 3, which means finalized. If it is not, its server.log says why. If it is, %s"

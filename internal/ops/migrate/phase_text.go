@@ -75,3 +75,6 @@ func (st *Status) describePossiblePhases() (descriptions []string) {
 	}
 	return descriptions
 }
+
+// unverifiedPhaseText describes the phase if kstate can't verify that the migration is finalized.
+const unverifiedPhaseText = "the migration may be finalized: the active controller has no migration flag"

@@ -128,3 +128,18 @@ func splitList(value string) (entries []string) {
 func without(names, unwanted []string) []string {
 	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return slices.Contains(unwanted, name) })
 }
+
+// isOn reports whether a boolean setting is true.
+func isOn(settings map[string]string, name string) bool {
+	return strings.EqualFold(strings.TrimSpace(settings[name]), "true")
+}
+
+// listenerNames returns the upper-case names in a setting whose entries have the form NAME,
+// NAME:PROTOCOL or NAME://ADDRESS.
+func (p *Process) listenerNames(setting string) (names []string) {
+	for _, entry := range splitList(p.Settings[setting]) {
+		name, _, _ := strings.Cut(entry, ":")
+		names = append(names, strings.ToUpper(strings.TrimSpace(name)))
+	}
+	return names
+}

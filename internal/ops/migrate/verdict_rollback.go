@@ -199,3 +199,10 @@ func (b *statusBuilder) adviceIfMaybeFinalized() string {
 	}
 	return "If you have stopped the KRaft controllers, and none ever ran without the migration flag, run kstate migrate back"
 }
+
+// unverifiedRollbackAdvice follows the statement that the migration may be finalized.
+const unverifiedRollbackAdvice = "If so, there is no way back"
+
+// blockedRollbackReason says why a rollback is unsafe while a broker blocks the finalization. Its
+// argument is the step that gives the controllers their migration flag back.
+const blockedRollbackReason = "the active controller does not keep ZooKeeper up to date. First %s. A failover to a controller without the flag may finalize the migration"
