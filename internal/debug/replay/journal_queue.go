@@ -40,6 +40,10 @@ func (q *eventQueue) before(recordNumber uint64, now int64) (first []model.Queue
 	for !q.atEnd && !q.hasAllEnqueuedBefore(now) {
 		q.readAhead(recordNumber)
 	}
+	if q.upcoming == nil { // The reader has found no event at all.
+		return nil, 0
+	}
+
 	length = sort.Search(len(q.upcoming), func(i int) bool { return q.upcoming[i].EnqueuedAt >= now })
 
 	// An event that begins with this very record must have been in the queue, however new it is.
