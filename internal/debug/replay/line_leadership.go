@@ -83,9 +83,6 @@ func (h *leadershipHistory) printIfProblem(e *Entry) error {
 	return nil
 }
 
-// isRecordingWarning reports whether e warns that a part of the recording is damaged or missing.
-func isRecordingWarning(e *Entry) bool { return e.Doubt != "" }
-
 // attributeToCall makes a completed ZooKeeper call the cause of the next change. The call isn't
 // necessarily the previous entry, because others may have arrived while it was waiting.
 func (h *leadershipHistory) attributeToCall(step model.Step, result model.Result) {

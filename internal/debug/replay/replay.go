@@ -81,3 +81,6 @@ func (p *Player) emitIfStepFailed(step model.Step, result model.Result) {
 		p.emit(Entry{Record: record})
 	}
 }
+
+// isRecordingWarning reports whether e warns that a part of the recording is damaged or missing.
+func isRecordingWarning(e *Entry) bool { return e.Doubt != "" }
