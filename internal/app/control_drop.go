@@ -36,7 +36,7 @@ func (c *Control) dropping(d *hold.Drop) {
 
 	plan := c.rolePlan(dropName(d))
 	plan.Request = withdrawalLines(withdrawal)
-	_ = c.admin.Audit.InBackground(c.reportFailure).Intent(plan, c.conns.Conn.State().SessionID)
+	_ = c.admin.Audit.InBackground(c.reportFailure).RecordIntent(plan, c.conns.Conn.State().SessionID)
 }
 
 // dropped is called with the outcome of a drop, and records it.

@@ -19,7 +19,7 @@ func (c *Control) auditMarkers(topics []string, write func() error) error {
 	}
 
 	session := c.conns.Conn.State().SessionID
-	if err := c.admin.Audit.Intent(plan, session); err != nil {
+	if err := c.admin.Audit.RecordIntent(plan, session); err != nil {
 		return fmt.Errorf("nothing was written, because it could not be recorded first: %w", err)
 	}
 
@@ -30,7 +30,7 @@ func (c *Control) auditMarkers(topics []string, write func() error) error {
 	}
 
 	// The controller is waiting for this function, and the markers stand whether or not this is recorded.
-	_ = c.admin.Audit.InBackground(c.reportFailure).Outcome(plan, session, outcome)
+	_ = c.admin.Audit.InBackground(c.reportFailure).RecordOutcome(plan, session, outcome)
 	return err
 }
 

@@ -74,7 +74,7 @@ func (l *planLoop) forwardFrame(f frame.Frame) {
 	// operator takes a single step and when the controller runs freely.
 	if f.Run != frame.Waiting {
 		pausedOrSlowed := f.Run == frame.Paused || f.Pace > 0
-		l.control.admin.Held.Store(pausedOrSlowed)
+		l.control.admin.PausedOrSlowed.Store(pausedOrSlowed)
 	}
 
 	l.plans.Attach(&f)

@@ -70,7 +70,7 @@ func (c *Control) endLastTerm(t *term) (outcome string, err error) {
 	// The last read may begin when the wait is nearly over, so it gets as much time again.
 	outcome = withTimeout(2*c.opt.atLeastMinTimeout(successorTimeout), unknownSuccessor, c.awaitSuccessor)
 	plan := c.rolePlan("resign as the controller")
-	return outcome, c.admin.Audit.End(plan, c.conns.Conn.State().SessionID, outcome)
+	return outcome, c.admin.Audit.RecordEnd(plan, c.conns.Conn.State().SessionID, outcome)
 }
 
 // leftoversAtExit returns warnings about replicas that the brokers may have assigned to kstate's ID.

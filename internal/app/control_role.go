@@ -155,5 +155,5 @@ func (c *Control) rolePlan(what string) *command.Plan {
 // auditRole records a change of kstate's role in the audit log. It doesn't wait for the file,
 // because it runs on the controller's goroutine.
 func (c *Control) auditRole(what, outcome string) {
-	_ = c.admin.Audit.InBackground(c.reportFailure).End(c.rolePlan(what), c.conns.Conn.State().SessionID, outcome)
+	_ = c.admin.Audit.InBackground(c.reportFailure).RecordEnd(c.rolePlan(what), c.conns.Conn.State().SessionID, outcome)
 }

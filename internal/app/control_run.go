@@ -158,7 +158,7 @@ func (c *Control) connect(ctx context.Context) (err error) {
 		return err
 	}
 	if !c.headless {
-		c.admin.FollowOrders()
+		c.admin.WatchSavedOrders()
 	}
 	return nil
 }

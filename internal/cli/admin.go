@@ -46,7 +46,7 @@ func runAdmin(inv *invocation) error {
 	}
 	a.Probe = prober
 	a.ProbeOff = func() bool { return !poller.Status().On }
-	a.ProbeOnlyReads = func() bool { return borrowsBrokerLogin(prober) && !poller.WasSwitchedOn() }
+	a.BorrowsBrokerLogin = func() bool { return borrowsBrokerLogin(prober) && !poller.WasSwitchedOn() }
 
 	if a.Audit, err = admin.OpenAudit(inv.get(auditLogFlag)); err != nil {
 		return err
@@ -57,7 +57,7 @@ func runAdmin(inv *invocation) error {
 	if err := connectAdmin(inv, a, settings); err != nil {
 		return err
 	}
-	a.FollowOrders()
+	a.WatchSavedOrders()
 
 	return runObserver(inv, app.ObserveOptions{
 		Conn:           a.Conn,

@@ -146,7 +146,7 @@ func openPlanner(inv *invocation, a *admin.Administrator) error {
 		return err
 	}
 	a.Probe, err = optionalProber(inv)
-	a.ProbeOnlyReads = func() bool { return borrowsBrokerLogin(a.Probe) }
+	a.BorrowsBrokerLogin = func() bool { return borrowsBrokerLogin(a.Probe) }
 	return err
 }
 
@@ -173,12 +173,12 @@ func loadSavedCluster(inv *invocation, a *admin.Administrator, settings admin.Se
 	if err != nil {
 		return err
 	}
-	if a.Saved, err = readUntilInterrupted(inv, from, source.ControllerZnodes); err != nil {
+	if a.SavedSnapshot, err = readUntilInterrupted(inv, from, source.ControllerZnodes); err != nil {
 		return err
 	}
 
-	settings.Broker = a.Saved.Config.Settings
-	a.Planner = &admin.Planner{Source: admin.OfSnapshot(a.Saved), Name: from.String(), Settings: settings}
+	settings.Broker = a.SavedSnapshot.Config.Settings
+	a.Planner = &admin.Planner{Source: admin.NewSnapshotSource(a.SavedSnapshot), Name: from.String(), Settings: settings}
 	return nil
 }
 
@@ -186,8 +186,8 @@ func loadSavedCluster(inv *invocation, a *admin.Administrator, settings admin.Se
 func adminSettings(inv *invocation) (admin.Settings, error) {
 	broker, err := analysisSettings(inv)
 	return admin.Settings{
-		Broker:   broker,
-		Context:  inv.savedContext.name,
-		Identity: inv.hasAny(zookeeperDigestFlag, tlsCertFlag),
+		Broker:          broker,
+		Context:         inv.savedContext.name,
+		IsAuthenticated: inv.hasAny(zookeeperDigestFlag, tlsCertFlag),
 	}, err
 }

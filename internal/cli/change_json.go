@@ -65,10 +65,10 @@ func planAsJSON(plan *command.Plan) *planJSON {
 		Warnings:  plan.WarningTexts(),
 	}
 	for i := range plan.Writes {
-		j.Writes = append(j.Writes, admin.RecordOf(&plan.Writes[i]))
+		j.Writes = append(j.Writes, admin.NewWriteRecord(&plan.Writes[i]))
 	}
 	for i := range plan.ThrottleWrites {
-		j.ThrottleWrites = append(j.ThrottleWrites, admin.RecordOf(&plan.ThrottleWrites[i]))
+		j.ThrottleWrites = append(j.ThrottleWrites, admin.NewWriteRecord(&plan.ThrottleWrites[i]))
 	}
 	for _, check := range plan.Checks {
 		j.Checks = append(j.Checks, checkJSON(check))

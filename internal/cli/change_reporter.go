@@ -51,7 +51,7 @@ func (c *changeReporter) run(op *admin.Operation) error {
 
 	final, err := op.Run(opt)
 	c.progressTask.End()
-	c.reportCleanUp(op.CleanUp())
+	c.reportCleanUp(op.ThrottleCleanUp())
 	err = explainDeniedThrottle(c.inv, op, err)
 
 	written := state.Yes
@@ -100,8 +100,8 @@ func (c *changeReporter) finish(op *admin.Operation, final *admin.Progress, err 
 	}
 
 	c.reportOutcome(final)
-	if err != nil && final.GiveBack != nil {
-		err = fmt.Errorf("%w\nTo give the leadership back:%s", err, c.commandLines(final.GiveBack))
+	if err != nil && final.GiveBackCommands != nil {
+		err = fmt.Errorf("%w\nTo give the leadership back:%s", err, c.commandLines(final.GiveBackCommands))
 	}
 	if err != nil && (final.Result == admin.Partly || final.Blocked) {
 		return &exitCodeError{code: exitFound, err: err}
@@ -220,9 +220,9 @@ func (c *changeReporter) printProgress(update admin.Progress) {
 	}
 
 	// A large reassignment is counted on the status line. Only its first update gets a line too.
-	if p.OnTerminal() && update.Moves > maxMovesListed {
+	if p.OnTerminal() && update.MovesTotal > maxMovesListed {
 		alreadyOnStatusLine := c.progressTask != nil
-		c.updateStatusLine("reassigning", update.Moved, update.Moves)
+		c.updateStatusLine("reassigning", update.MovesDone, update.MovesTotal)
 		if alreadyOnStatusLine {
 			return
 		}
@@ -245,7 +245,7 @@ func (c *changeReporter) reportOutcome(final *admin.Progress) {
 	for _, denied := range final.Denied {
 		c.printLine(term.Bad.Sprintf("%s  %s: ", denied.TopicPartition, denied.Error), term.Plain.Of(denied.Message))
 	}
-	if len(final.Leads) > 0 {
+	if len(final.Elections) > 0 {
 		c.reportElections(final)
 	}
 
@@ -264,7 +264,7 @@ func (c *changeReporter) reportOutcome(final *admin.Progress) {
 }
 
 func (c *changeReporter) reportElections(final *admin.Progress) {
-	elections := final.Leads
+	elections := final.Elections
 	c.report.Elections = map[string]*electionJSON{}
 	for i := range elections {
 		c.report.Elections[elections[i].TopicPartition.String()] = electionAsJSON(&elections[i])

@@ -103,7 +103,7 @@ func childrenOf(inv *invocation, parent string) []string {
 		if err != nil {
 			return nil
 		}
-		from = admin.OfSnapshot(snap)
+		from = admin.NewSnapshotSource(snap)
 	case inv.has(zookeeperFlag):
 		opt, err := zookeeperOptions(inv)
 		if err != nil {

@@ -34,7 +34,7 @@ func showMoves(inv *invocation, toVerify []znode.PartitionReassignment) error {
 	} else {
 		moves = admin.Moves(cluster.View())
 	}
-	admin.AddProgress(moves, cluster)
+	admin.AddCopyProgress(moves, cluster)
 	result := movesReport{Moves: moves, StillThrottled: admin.StillThrottled(moves, cluster)}
 
 	if inv.has(jsonFlag) {

@@ -89,7 +89,7 @@ func explainDeniedThrottle(inv *invocation, op *admin.Operation, err error) erro
 		return err
 	}
 
-	connection := brokerToolConnection(inv, op.Cluster())
+	connection := brokerToolConnection(inv, op.ThrottleCluster())
 	commands := strings.Join(throttleCommands(op.ThrottleEdits(), connection), "\n  ")
 	err = fmt.Errorf("%w\nKafka's tool can do that through the brokers:\n  %s\n(%s)", err, commands, passwordNote)
 	if startsMoves(inv) {
@@ -106,11 +106,11 @@ type throttleJSON struct {
 }
 
 // reportCleanUp prints what has become of the throttle, and adds it to the report.
-func (c *changeReporter) reportCleanUp(cleanUp admin.CleanUp) {
-	if cleanUp.Removed == "" && len(cleanUp.Left) == 0 {
+func (c *changeReporter) reportCleanUp(cleanUp admin.ThrottleCleanUp) {
+	if cleanUp.Removed == "" && len(cleanUp.ThrottledTopics) == 0 {
 		return
 	}
-	c.report.Throttle = &throttleJSON{Removed: cleanUp.Removed != "", Left: cleanUp.Left}
+	c.report.Throttle = &throttleJSON{Removed: cleanUp.Removed != "", Left: cleanUp.ThrottledTopics}
 
 	if cleanUp.Removed != "" {
 		c.printLine(term.Plain.Of("removed " + cleanUp.Removed))
@@ -119,7 +119,7 @@ func (c *changeReporter) reportCleanUp(cleanUp admin.CleanUp) {
 		c.report.Throttle.Error = cleanUp.Err.Error()
 		c.printLine(term.Warn.Sprintf("WARNING: the throttle could not be removed: %v", cleanUp.Err))
 	}
-	for _, command := range throttleRemovalCommands(cleanUp.Left) {
+	for _, command := range throttleRemovalCommands(cleanUp.ThrottledTopics) {
 		c.printLine(term.Plain.Of("To remove the throttle once the partitions have moved: "),
 			term.Command.Sprintf("%s %s", command, liveClusterArguments(c.inv)))
 	}

@@ -48,7 +48,7 @@ func toolInstructions(op *admin.Operation, file, connection string, rate throttl
 	repair := op.Repair()
 	tool := reassignTool + connection + " --reassignment-json-file " + quoteArgument(file).String()
 	execute := tool + " --execute"
-	if repair.ToolAsksBrokers() && repair.Cluster.View().ReassigningCount() > 0 {
+	if repair.ToolUsesBootstrapServer() && repair.Cluster.View().ReassigningCount() > 0 {
 		execute += " --additional"
 	}
 
@@ -64,7 +64,7 @@ func toolInstructions(op *admin.Operation, file, connection string, rate throttl
 	}
 
 	lines = append(lines, stepVerify, tool+" --verify")
-	if repair.ToolAsksBrokers() && !repair.Cluster.Releases().Has(model.IBP_2_6_IV0) {
+	if repair.ToolUsesBootstrapServer() && !repair.Cluster.Releases().Has(model.IBP_2_6_IV0) {
 		lines = append(lines, oldToolsNote)
 	}
 	return lines
@@ -99,7 +99,7 @@ func throttleCommands(edits []throttle.Edit, connection string) (commands []stri
 // toolConnection returns the flags with which Kafka's tools reach the cluster. "..." stands for a
 // value that the operator has to fill in.
 func toolConnection(inv *invocation, repair *admin.Repair, zookeeper string) string {
-	if !repair.ToolAsksBrokers() {
+	if !repair.ToolUsesBootstrapServer() {
 		if !inv.has(zookeeperFlag) { // the cluster was read from a file
 			zookeeper = "..."
 		}

@@ -84,7 +84,7 @@ func readFromLatest(snapshot func() (*state.Snapshot, error)) probe.Read {
 		if err != nil {
 			return model.Result{Code: model.CodeConnectionLoss}
 		}
-		return admin.OfSnapshot(latest).Do(c)
+		return admin.NewSnapshotSource(latest).Do(c)
 	}
 }
 

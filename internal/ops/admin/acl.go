@@ -46,7 +46,7 @@ func (d *draft) aclTemplate(path string) (template string, grants []zkwatch.Gran
 	for hasOp(d.plan, model.OpCreate, ancestor) {
 		ancestor = znode.ParentPath(ancestor)
 	}
-	grants = d.grants(ancestor)
+	grants = d.readACL(ancestor)
 	if why := d.planner.Settings.explainDenial(grants, "create"); why != "" {
 		d.warnOnce("%s", why)
 	}
@@ -60,7 +60,7 @@ func (d *draft) aclTemplate(path string) (template string, grants []zkwatch.Gran
 	setACL, _ := d.planner.Settings.Broker.Switch(config.SetACL)
 	needsProtection := setACL || znode.IsSensitivePath(path)
 	if needsProtection && !d.get(znode.ControllerPath).Missing {
-		return znode.ControllerPath, d.grants(znode.ControllerPath)
+		return znode.ControllerPath, d.readACL(znode.ControllerPath)
 	}
 	return ancestor, grants
 }
@@ -69,7 +69,7 @@ func (d *draft) aclTemplate(path string) (template string, grants []zkwatch.Gran
 // zookeeper.set.acl, only the creator may change the znode (see zkwatch.Options.SetACL).
 func (d *draft) defaultACL(path string) string {
 	settings := &d.planner.Settings
-	isAuthenticated := settings.Identity
+	isAuthenticated := settings.IsAuthenticated
 	setACL, _ := settings.Broker.Switch(config.SetACL)
 
 	if !setACL {
@@ -93,8 +93,8 @@ func (d *draft) defaultACL(path string) string {
 	return "auth::cdrwa, world:anyone:r"
 }
 
-// grants reads the ACL of a znode. Like the draft's other reads, it stores a failure in d.err.
-func (d *draft) grants(path string) []zkwatch.Grant {
+// readACL reads the ACL of a znode. Like the draft's other reads, it stores a failure in d.err.
+func (d *draft) readACL(path string) []zkwatch.Grant {
 	if d.err != nil {
 		return nil
 	}

@@ -13,14 +13,14 @@ import (
 
 // This file explains to the operator why ZooKeeper denies kstate a write, and how to authenticate.
 
-// LacksLogin reports whether conn is known to lack permission to write the znode at path. It
+// LacksWritePermission reports whether conn is known to lack permission to write the znode at path. It
 // returns false if the ACL can't be read.
-func LacksLogin(ctx context.Context, conn *zkwatch.Conn, path string) bool {
+func LacksWritePermission(ctx context.Context, conn *zkwatch.Conn, path string) bool {
 	grants, _ := conn.Grants(ctx, path) // an unreadable ACL has no grants
 	if !isProtectedACL(grants) {
 		return false
 	}
-	s := Settings{Identity: conn.Identity() != "", KnownAs: conn.WhoAmI(ctx)}
+	s := Settings{IsAuthenticated: conn.Identity() != "", Identities: conn.WhoAmI(ctx)}
 	return s.explainDenial(grants, "write") != ""
 }
 
@@ -32,23 +32,23 @@ func (s *Settings) explainDenial(grants []zkwatch.Grant, verb string) string {
 		return ""
 	}
 
-	isAuthenticated := s.Identity
+	isAuthenticated := s.IsAuthenticated
 	allowed := grantees(grants, permission)
 	advice := howToLogIn(grants, isAuthenticated)
 	if !isAuthenticated {
 		return fmt.Sprintf("only %s may %s these znodes, and kstate is not authenticated. %s", allowed, verb, advice)
 	}
-	if s.KnownAs == nil {
+	if s.Identities == nil {
 		return "" // ZooKeeper hasn't reported kstate's identities, so the ACL may name one of them
 	}
 	return fmt.Sprintf("only %s may %s these znodes, and ZooKeeper knows kstate as %s. %s",
-		allowed, verb, strings.Join(s.KnownAs, ", "), advice)
+		allowed, verb, strings.Join(s.Identities, ", "), advice)
 }
 
 // mayHavePermission reports whether an ACL gives the permission to everyone or to one of kstate's known
 // identities. An unknown ACL, and one with a grant by IP address, get the benefit of the doubt.
 func (s *Settings) mayHavePermission(grants []zkwatch.Grant, permission string) bool {
-	isSuperUser := slices.Contains(s.KnownAs, "super:")
+	isSuperUser := slices.Contains(s.Identities, "super:")
 	if len(grants) == 0 || isSuperUser {
 		return true
 	}
@@ -57,7 +57,7 @@ func (s *Settings) mayHavePermission(grants []zkwatch.Grant, permission string) 
 		if g.Scheme == "ip" {
 			return true
 		}
-		appliesToKstate := g.Scheme == "world" || slices.Contains(s.KnownAs, g.Scheme+":"+g.ID)
+		appliesToKstate := g.Scheme == "world" || slices.Contains(s.Identities, g.Scheme+":"+g.ID)
 		if appliesToKstate && strings.Contains(g.Perms, permission) {
 			return true
 		}
@@ -100,20 +100,20 @@ func (p *Plan) explainNoAuth(conn *zkwatch.Conn, op model.Op) string {
 
 	advice := howToLogIn(grants, isAuthenticated)
 	if len(grants) == 0 {
-		return fmt.Sprintf("permission denied; %s. %s. %s", p.notWritten(), loginStatus, advice)
+		return fmt.Sprintf("permission denied; %s. %s. %s", p.notWrittenClause(), loginStatus, advice)
 	}
 	return fmt.Sprintf("permission denied; %s. %s has the ACL %s, and %s. %s",
-		p.notWritten(), aclPath, aclText(grants), loginStatus, advice)
+		p.notWrittenClause(), aclPath, aclText(grants), loginStatus, advice)
 }
 
 // explainInvalidACL explains a new znode that ZooKeeper has rejected with INVALIDACL.
 func (p *Plan) explainInvalidACL(conn *zkwatch.Conn) string {
 	identity := conn.Identity()
 	if identity == "" {
-		return fmt.Sprintf("%s: %s", p.notWritten(), whyCreatorACLIsInvalid)
+		return fmt.Sprintf("%s: %s", p.notWrittenClause(), whyCreatorACLIsInvalid)
 	}
 	return fmt.Sprintf("%s: ZooKeeper does not accept the ACL of the new znode from %s. "+
-		"Authenticate as the brokers do, by passing their files with --properties and --jaas", p.notWritten(), identity)
+		"Authenticate as the brokers do, by passing their files with --properties and --jaas", p.notWrittenClause(), identity)
 }
 
 // whyCreatorACLIsInvalid explains INVALIDACL for a session that hasn't authenticated. The scheme

@@ -8,7 +8,7 @@ import (
 	"kstate/zkwatch"
 )
 
-// These tests cover how plans treat ZooKeeper's ACLs. Settings.Identity means that kstate has
+// These tests cover how plans treat ZooKeeper's ACLs. Settings.IsAuthenticated means that kstate has
 // authenticated to ZooKeeper. For the planning helpers, see helpers_test.go.
 
 const openACLWarning = "anyone will be able to change"
@@ -32,7 +32,7 @@ func TestNewZnodeGetsACLFromBrokerConfig(t *testing.T) {
 			}
 
 			// The config shows which ACL the operator wants, so there is nothing to warn of.
-			settings.Identity = true
+			settings.IsAuthenticated = true
 			plan = mustPlan(t, newPlannerWith(testCluster(), settings), planDeletion("t"))
 			checkOmits(t, "warnings", joinLines(plan.WarningTexts()), openACLWarning)
 		})
@@ -40,7 +40,7 @@ func TestNewZnodeGetsACLFromBrokerConfig(t *testing.T) {
 }
 
 func TestAuthenticatedPlanWithoutBrokerConfigWarnsOfOpenACL(t *testing.T) {
-	plan := mustPlan(t, newPlannerWith(testCluster(), Settings{Identity: true}), planDeletion("t"))
+	plan := mustPlan(t, newPlannerWith(testCluster(), Settings{IsAuthenticated: true}), planDeletion("t"))
 
 	checkContains(t, "warnings", joinLines(plan.WarningTexts()), openACLWarning)
 }
@@ -61,17 +61,17 @@ func TestExplainDenialNamesWhoMayWrite(t *testing.T) {
 		},
 		{
 			name:     "authenticated as someone else",
-			settings: Settings{Identity: true, KnownAs: []string{"sasl:ops"}},
+			settings: Settings{IsAuthenticated: true, Identities: []string{"sasl:ops"}},
 			want:     "only sasl:kafka may write these znodes, and ZooKeeper knows kstate as sasl:ops",
 		},
 		{
 			name:     "authenticated as the owner",
-			settings: Settings{Identity: true, KnownAs: []string{"sasl:kafka"}},
+			settings: Settings{IsAuthenticated: true, Identities: []string{"sasl:kafka"}},
 			want:     "",
 		},
 		{
 			name:     "server too old to report the identity",
-			settings: Settings{Identity: true},
+			settings: Settings{IsAuthenticated: true},
 			want:     "",
 		},
 	}

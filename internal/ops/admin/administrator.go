@@ -27,8 +27,8 @@ type Administrator struct {
 	Audit   *Audit // opened by Operation.Run if nil
 
 	// Planner reads either a live cluster or a snapshot. With a snapshot, nothing can be written.
-	Conn  *zkwatch.Conn   // nil if planning from a snapshot
-	Saved *state.Snapshot // used if Conn is nil
+	Conn          *zkwatch.Conn   // nil if planning from a snapshot
+	SavedSnapshot *state.Snapshot // used if Conn is nil
 
 	// The routes for requests to the controller. Without Brokers or Engine, changes are written to
 	// ZooKeeper, and those that no znode can request go through fallback.
@@ -36,16 +36,16 @@ type Administrator struct {
 	Engine   Engine                        // kstate's own controller, which replaces Brokers; nil outside control mode
 	fallback atomic.Pointer[client.Client] // created on demand by connectFallback
 
-	// Held is set while the operator has paused the Engine, or runs it in slow motion.
-	Held atomic.Bool
+	// PausedOrSlowed is set while the operator has paused the Engine, or runs it in slow motion.
+	PausedOrSlowed atomic.Bool
 
 	// Probe queries the brokers during planning, and checks new leaders during a change. It may be nil.
 	Probe *probe.Prober
 	// ProbeOff reports whether the operator has turned off these queries. It may be nil.
 	ProbeOff func() bool
-	// ProbeOnlyReads reports whether Probe logs in with a broker's own credentials, although the
+	// BorrowsBrokerLogin reports whether Probe logs in with a broker's own credentials, although the
 	// operator hasn't asked for that. kstate then changes nothing with them. It may be nil.
-	ProbeOnlyReads func() bool
+	BorrowsBrokerLogin func() bool
 	// checkerOverride checks new leaders instead of Probe. It is nil except in tests.
 	checkerOverride leaderChecker
 
@@ -53,12 +53,12 @@ type Administrator struct {
 	// dashboard leaves it at 0, meaning no limit, so that an outcome doesn't stay unknown once it
 	// can be read.
 	reconnectTimeout time.Duration
-	// writing is read-locked by each write until its outcome is in the audit log, so Lock waits
+	// writesInProgress is read-locked by each write until its outcome is in the audit log, so Lock waits
 	// for all the writes in progress.
-	writing sync.RWMutex
+	writesInProgress sync.RWMutex
 
-	stages    *progress.Task // shows how far planning has got (see CountStages); may be nil
-	dashboard dashboardState
+	planningProgress *progress.Task // shows how far planning has got (see CountStages); may be nil
+	dashboard        dashboardState
 }
 
 // dashboardState holds what an Administrator remembers between the dashboard's commands.
@@ -81,9 +81,9 @@ func (a *Administrator) Connect(opt zkwatch.Options, settings Settings, dryRun b
 	}
 
 	isAuthenticated := a.Conn.Identity() != ""
-	settings.Identity = isAuthenticated
+	settings.IsAuthenticated = isAuthenticated
 	if isAuthenticated {
-		settings.KnownAs = a.Conn.WhoAmI(a.Ctx)
+		settings.Identities = a.Conn.WhoAmI(a.Ctx)
 	}
 	a.Planner = &Planner{
 		Source:      a.Conn,
@@ -114,8 +114,8 @@ func (a *Administrator) Close() {
 	}
 
 	// Keep the audit log open until the writes in progress have recorded their outcomes.
-	a.writing.Lock()
-	defer a.writing.Unlock()
+	a.writesInProgress.Lock()
+	defer a.writesInProgress.Unlock()
 	if a.Audit != nil {
 		a.Audit.Close()
 	}

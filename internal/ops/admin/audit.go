@@ -115,8 +115,8 @@ func (a *Audit) InBackground(onError func(error)) *Audit {
 // Close flushes any queued records and closes the file. It gives up on the flush if the file stays blocked.
 func (a *Audit) Close() error { return errors.Join(a.spool.Flush(auditTimeout), a.file.Close()) }
 
-// Intent records the writes or request that p is about to send in the given ZooKeeper session.
-func (a *Audit) Intent(p *command.Plan, session int64) error {
+// RecordIntent records the writes or request that p is about to send in the given ZooKeeper session.
+func (a *Audit) RecordIntent(p *command.Plan, session int64) error {
 	r := a.newRecord(p, "intent", session)
 	r.Writes = auditedWrites(p)
 	r.Request = p.Request
@@ -126,20 +126,20 @@ func (a *Audit) Intent(p *command.Plan, session int64) error {
 	if errors.Is(err, spool.ErrTimeout) {
 		// The intent may still reach the file, where it must not appear without an outcome.
 		ignoreError := func(error) {}
-		_ = a.InBackground(ignoreError).Outcome(p, session, "refused, because the audit log did not answer")
+		_ = a.InBackground(ignoreError).RecordOutcome(p, session, "refused, because the audit log did not answer")
 	}
 	return err
 }
 
-// Outcome records whether p was written successfully.
-func (a *Audit) Outcome(p *command.Plan, session int64, message string) error {
+// RecordOutcome records whether p was written successfully.
+func (a *Audit) RecordOutcome(p *command.Plan, session int64, message string) error {
 	r := a.newRecord(p, "outcome", session)
 	r.Outcome = message
 	return a.write(r)
 }
 
-// End records the final result of the change that p made.
-func (a *Audit) End(p *command.Plan, session int64, message string) error {
+// RecordEnd records the final result of the change that p made.
+func (a *Audit) RecordEnd(p *command.Plan, session int64, message string) error {
 	r := a.newRecord(p, "end", session)
 	r.Outcome = message
 	return a.write(r)

@@ -37,7 +37,7 @@ func TestBlockedAuditLogRefusesChange(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		audit, unblock := newBlockedAudit()
 
-		err := audit.Intent(&command.Plan{What: "delete topic t"}, anySessionID)
+		err := audit.RecordIntent(&command.Plan{What: "delete topic t"}, anySessionID)
 
 		if !errors.Is(err, spool.ErrTimeout) {
 			t.Errorf("Intent: got error %v, want %v", err, spool.ErrTimeout)
@@ -55,7 +55,7 @@ func TestBlockedAuditLogDoesNotDelayController(t *testing.T) {
 		background := audit.InBackground(func(err error) { failures <- err })
 		start := time.Now()
 
-		if err := background.End(&command.Plan{}, anySessionID, "done"); err != nil {
+		if err := background.RecordEnd(&command.Plan{}, anySessionID, "done"); err != nil {
 			t.Errorf("End: %v", err)
 		}
 

@@ -32,8 +32,8 @@ type WriteRecord struct {
 	ACL     string  `json:"acl,omitempty"`
 }
 
-// RecordOf converts a planned write to a WriteRecord.
-func RecordOf(w *command.PlannedWrite) WriteRecord {
+// NewWriteRecord converts a planned write to a WriteRecord.
+func NewWriteRecord(w *command.PlannedWrite) WriteRecord {
 	r := WriteRecord{Op: w.Op.Kind.String(), Path: w.Op.Path, ACL: w.ACL}
 	if w.Op.Kind != model.OpCreate {
 		r.Version = &w.Op.Version
@@ -49,7 +49,7 @@ func RecordOf(w *command.PlannedWrite) WriteRecord {
 func auditedWrites(p *command.Plan) []WriteRecord {
 	var records []WriteRecord
 	for i := range p.Writes {
-		r := RecordOf(&p.Writes[i])
+		r := NewWriteRecord(&p.Writes[i])
 		r.ACL = "" // the log omits ACLs
 		if p.Writes[i].Op.Kind == model.OpCheck {
 			r.Old = nil // a version check replaces no data

@@ -14,8 +14,8 @@ import (
 // A backgroundRun tracks a batchRun that the dashboard started. The run has its own goroutine, so
 // that the dashboard stays responsive and can poll or stop it.
 type backgroundRun struct {
-	stop    context.CancelCauseFunc // the cause is an *Abandonment if the request is being withdrawn, else nil
-	unclean bool                    // the run includes an unclean election
+	stop            context.CancelCauseFunc // the cause is an *Abandonment if the request is being withdrawn, else nil
+	electsUncleanly bool                    // the run includes an unclean election
 
 	done chan struct{} // closed when the run has ended
 	err  error         // valid once done is closed
@@ -28,7 +28,7 @@ type backgroundRun struct {
 // has been written, or the run has ended without one. The string is a message for the operator.
 func (c *Operation) startBatches() (string, error) {
 	ctx, stop := context.WithCancelCause(c.admin.Ctx)
-	bg := &backgroundRun{stop: stop, unclean: c.plan.Leaders.LosesRecords(), done: make(chan struct{})}
+	bg := &backgroundRun{stop: stop, electsUncleanly: c.plan.Leaders.LosesRecords(), done: make(chan struct{})}
 	firstWrite := make(chan struct{})
 	runner := c.newRun(ctx, RunOptions{
 		Timeout: c.admin.dashboardStepTimeout(),
@@ -89,7 +89,7 @@ func (b *backgroundRun) poll(now time.Time) (state string, line command.PlanLine
 	}
 
 	message := b.err.Error()
-	if commands := last.GiveBack; commands != nil {
+	if commands := last.GiveBackCommands; commands != nil {
 		message = fmt.Sprintf("%s. To give the leadership back: %s", message, strings.Join(commands, "; "))
 	}
 	return last.State, command.PlanLine{At: now.UnixMilli(), Level: model.Warn, Text: message}, done
@@ -126,5 +126,5 @@ func (a *Administrator) StopBatches() bool {
 // ElectsUncleanly reports whether a batch run is in progress and includes an unclean election.
 func (a *Administrator) ElectsUncleanly() bool {
 	run := a.dashboard.lastRun.Load()
-	return run != nil && run.unclean && !run.isOver()
+	return run != nil && run.electsUncleanly && !run.isOver()
 }

@@ -45,7 +45,7 @@ func (r *batchRun) checkHealth(lastBatch []command.LeaderChange) error {
 // only the brokers, the controller and the last batch.
 func (r *batchRun) readForHealthCheck(lastBatch []command.LeaderChange) (*model.View, error) {
 	if time.Now().Before(r.health.nextFullRead) {
-		d := r.newStep()
+		d := r.newStepDraft()
 		view := d.surveyPartitions(partitionsOfChanges(lastBatch)).View
 		return view, d.failure()
 	}
@@ -56,7 +56,7 @@ func (r *batchRun) readForHealthCheck(lastBatch []command.LeaderChange) (*model.
 // large cluster, it schedules the next one.
 func (r *batchRun) readMonitoredPartitions() (*model.View, error) {
 	start := time.Now()
-	d := r.newStep()
+	d := r.newStepDraft()
 	if !r.batches.isLarge() {
 		view := d.surveyPartitions(partitionsOfChanges(r.plan.Leaders.Changes)).View
 		return view, d.failure()

@@ -10,7 +10,7 @@ import (
 // batchRunResults collects what the batches of a run contribute to its final report.
 type batchRunResults struct {
 	elections          []ElectionOutcome
-	Denied             []client.ReassignResult // the reorders that the controller has rejected
+	rejectedReorders   []client.ReassignResult // the reorders that the controller has rejected
 	unconfirmedLeaders []int32                 // see trackUnconfirmedLeaders
 }
 
@@ -19,13 +19,13 @@ type batchRunResults struct {
 func (r *batchRun) recordOutcomes(v *model.View) {
 	const noElection model.Strategy = 0
 	var outcomes []ElectionOutcome
-	timeout := leadTimeout // how long the new leaders may take to learn of their elections
+	timeout := newLeaderTimeout // how long the new leaders may take to learn of their elections
 	for _, change := range r.rollout.Batch() {
 		if change.Election != noElection {
 			outcomes = append(outcomes, r.outcomeOf(v, &change))
 		}
 		if change.Reorders() {
-			timeout += reorderDelay
+			timeout += timeoutPerReorder
 		}
 	}
 
@@ -35,13 +35,13 @@ func (r *batchRun) recordOutcomes(v *model.View) {
 			r.rollout.Drop(o.TopicPartition, o.Why)
 		}
 	}
-	r.final.elections = append(r.final.elections, outcomes...)
+	r.results.elections = append(r.results.elections, outcomes...)
 	r.trackUnconfirmedLeaders(outcomes)
 }
 
 // leaderFailedToTakeOver reports whether the elected leader refuses to lead, or has stopped responding.
 func (o *ElectionOutcome) leaderFailedToTakeOver() bool {
-	return o.Error == notServing || o.Error == notAnswering
+	return o.Error == codeNotServing || o.Error == codeNotAnswering
 }
 
 // trackUnconfirmedLeaders updates the list of unconfirmed leaders with the current batch's outcomes.
@@ -58,9 +58,9 @@ func (r *batchRun) trackUnconfirmedLeaders(outcomes []ElectionOutcome) {
 	for _, change := range r.rollout.Batch() {
 		switch {
 		case verified[change.TopicPartition]:
-			r.final.unconfirmedLeaders = model.Without(r.final.unconfirmedLeaders, []int32{change.Leader})
+			r.results.unconfirmedLeaders = model.Without(r.results.unconfirmedLeaders, []int32{change.Leader})
 		case isProofBatch && brokersResponded:
-			r.final.unconfirmedLeaders = append(r.final.unconfirmedLeaders, change.Leader)
+			r.results.unconfirmedLeaders = append(r.results.unconfirmedLeaders, change.Leader)
 		}
 	}
 }

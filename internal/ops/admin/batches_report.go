@@ -36,22 +36,22 @@ func (r *batchRun) conclude(runErr error) (*Progress, error) {
 	// The batches aren't in partition order, because they begin with one partition for each new leader.
 	pending := r.rollout.Pending()
 	slices.SortFunc(pending, model.TopicPartition.Compare)
-	slices.SortFunc(r.final.elections, func(a, b ElectionOutcome) int { return a.Compare(b.TopicPartition) })
+	slices.SortFunc(r.results.elections, func(a, b ElectionOutcome) int { return a.Compare(b.TopicPartition) })
 
 	counts := r.rollout.Progress()
 	counts.Over = true
 
 	ending := r.ending(runErr)
 	return &Progress{
-		State:    ending.state,
-		Text:     ending.text,
-		Result:   ending.result,
-		Leads:    r.final.elections,
-		Denied:   r.final.Denied,
-		Missed:   r.rollout.Misses(),
-		Pending:  pending,
-		Batches:  counts,
-		GiveBack: r.giveBackCommands(),
+		State:            ending.state,
+		Text:             ending.text,
+		Result:           ending.result,
+		Elections:        r.results.elections,
+		Denied:           r.results.rejectedReorders,
+		Missed:           r.rollout.Misses(),
+		Pending:          pending,
+		Batches:          counts,
+		GiveBackCommands: r.giveBackCommands(),
 	}, ending.err
 }
 
@@ -88,7 +88,7 @@ func (r *batchRun) endAbandoned(abandonment *Abandonment) runEnding {
 // the previous replica order is marked as finished.
 func (r *batchRun) endCompleted() runEnding {
 	shortfall := leaders.Shortfall(r.plan.Leaders) // why the plan itself falls short of the goal, or ""
-	takeoverErr := unservedIn(r.final.elections)
+	takeoverErr := findFailedLeaders(r.results.elections)
 
 	var text string
 	if takeoverErr == nil {
@@ -147,7 +147,7 @@ func (r *batchRun) endStopped(runErr error) runEnding {
 		return failedRunEnding("stopped", r.rollout.Interrupted())
 	}
 
-	if takeoverErr, ok := errors.AsType[*unservedError](runErr); ok {
+	if takeoverErr, ok := errors.AsType[*failedLeadersError](runErr); ok {
 		counts := r.rollout.Progress()
 		howFar := fmt.Sprintf("The run stopped after %d of %d batches, with %s",
 			counts.Batch, counts.Of, r.rollout.Text(takeoverErr.partitions...))
@@ -164,11 +164,11 @@ func (r *batchRun) endStopped(runErr error) runEnding {
 // unconfirmedLeadersClause names the new leaders that got more partitions although kstate could not
 // confirm their first. It returns "" if there are none.
 func (r *batchRun) unconfirmedLeadersClause() string {
-	if len(r.final.unconfirmedLeaders) == 0 {
+	if len(r.results.unconfirmedLeaders) == 0 {
 		return ""
 	}
 	return fmt.Sprintf("kstate went on although it could not confirm that %s took over",
-		model.NameBrokers(r.final.unconfirmedLeaders))
+		model.NameBrokers(r.results.unconfirmedLeaders))
 }
 
 // joinReportClauses joins the clauses that aren't empty with semicolons.
@@ -180,7 +180,7 @@ func joinReportClauses(clauses ...string) string {
 // partitions away from it again. It leaves out unclean elections and partitions that had no leader before.
 func (r *batchRun) giveBackCommands() (commands []string) {
 	takeoverFailed := map[model.TopicPartition]bool{}
-	for _, o := range r.final.elections {
+	for _, o := range r.results.elections {
 		takeoverFailed[o.TopicPartition] = o.leaderFailedToTakeOver()
 	}
 

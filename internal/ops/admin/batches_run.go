@@ -14,8 +14,8 @@ import (
 )
 
 const (
-	// batchTimeout is how long the controller may take for a step, unless the operator sets a timeout.
-	batchTimeout = time.Minute
+	// defaultStepTimeout is how long the controller may take for a step, unless the operator sets a timeout.
+	defaultStepTimeout = time.Minute
 	// stopGrace is how long the current batch may still take once the operator has asked to stop.
 	stopGrace = 30 * time.Second
 )
@@ -40,7 +40,7 @@ type batchRun struct {
 	rollout         *leaders.Rollout                              // the current batch and each partition's result
 	wrote           bool                                          // at least one step has been written or sent
 	electionResults map[model.TopicPartition]model.ElectionResult // the controller's responses in this batch, if any
-	final           batchRunResults
+	results         batchRunResults
 
 	health healthCheck
 }
@@ -136,7 +136,7 @@ func (r *batchRun) runBatches() (err error) {
 		}
 
 		r.report("running", r.rollout.Text())
-		if takeoverErr := unservedIn(r.final.elections); takeoverErr != nil {
+		if takeoverErr := findFailedLeaders(r.results.elections); takeoverErr != nil {
 			return takeoverErr // a new leader has failed to take over, so don't give it more
 		}
 
@@ -160,7 +160,7 @@ func (r *batchRun) recordRemaining() error {
 		return nil
 	}
 
-	d := r.newStep()
+	d := r.newStepDraft()
 	view, remaining := r.batches.findRemaining(d)
 	if d.err != nil {
 		return d.failure()
@@ -170,9 +170,9 @@ func (r *batchRun) recordRemaining() error {
 	return nil
 }
 
-// newStep begins the plan of one step, and checks that no KRaft controller has taken over. The step
+// newStepDraft begins the plan of one step, and checks that no KRaft controller has taken over. The step
 // has the number of the whole plan, so that the audit log links their records.
-func (r *batchRun) newStep() *draft {
+func (r *batchRun) newStepDraft() *draft {
 	step := &Plan{effects: newEffects()}
 	step.Plan = command.Plan{
 		Number:    r.plan.Number,
@@ -191,7 +191,7 @@ func (r *batchRun) newStep() *draft {
 
 	// Sync with ZooKeeper's leader, so that the step's reads are current.
 	d := &draft{planner: r.planner, plan: step, cachedReleases: &r.batches.releases}
-	d.err = catchUp(context.WithoutCancel(r.workCtx), r.admin.Conn)
+	d.err = syncZooKeeper(context.WithoutCancel(r.workCtx), r.admin.Conn)
 	d.checkController()
 	return d
 }
@@ -209,8 +209,8 @@ func (d *draft) failure() error {
 
 // report sends a progress update to the caller of the run.
 func (r *batchRun) report(state, text string) {
-	r.opt.Report(Progress{State: state, Text: text, Batches: r.rollout.Progress(), isLarge: r.batches.isLarge()})
+	r.opt.Report(Progress{State: state, Text: text, Batches: r.rollout.Progress(), hasSeveralBatches: r.batches.isLarge()})
 }
 
 // stepTimeout returns how long to wait for one step.
-func (r *batchRun) stepTimeout() time.Duration { return cmp.Or(r.opt.Timeout, batchTimeout) }
+func (r *batchRun) stepTimeout() time.Duration { return cmp.Or(r.opt.Timeout, defaultStepTimeout) }

@@ -28,7 +28,7 @@ func TestRefusedStepSendsNoRequest(t *testing.T) {
 	}
 	rig.apply(setOp("/controller", kraftInCharge["/controller"]))
 
-	err := run.sendStep(run.newStep(), sendRequest)
+	err := run.sendStep(run.newStepDraft(), sendRequest)
 
 	checkError(t, err, "KRaft controller 3000")
 }
@@ -75,7 +75,7 @@ func TestBatchStepFailures(t *testing.T) {
 			name:         "topic keeps changing",
 			change:       reorder,
 			beforeWrite:  func(zk *testServer) { zk.touch(znode.TopicPath("t")) },
-			wantAttempts: reorderTries,
+			wantAttempts: maxReorderAttempts,
 			wantErr:      "someone else changed it",
 		},
 		{

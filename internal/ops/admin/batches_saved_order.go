@@ -31,9 +31,9 @@ func (a *Administrator) offerOrderSavedBy(p *Plan) {
 // savedOrderPollInterval is how often the dashboard looks for an order saved by another kstate process.
 const savedOrderPollInterval = 3 * time.Second
 
-// FollowOrders keeps SavedOrder up to date with the files that any kstate process saves for this
+// WatchSavedOrders keeps SavedOrder up to date with the files that any kstate process saves for this
 // cluster. It polls in the background until a.Ctx is done.
-func (a *Administrator) FollowOrders() {
+func (a *Administrator) WatchSavedOrders() {
 	// Every draft begins by reading the cluster's ID. This one serves no other purpose.
 	clusterID := a.Planner.newDraftAllowingKRaft("", "").plan.ClusterID
 

@@ -26,8 +26,8 @@ import (
 const (
 	// requestPollInterval is how often kstate checks whether the controller has finished a step.
 	requestPollInterval = 20 * time.Millisecond
-	// reorderTries is how often a reorder is attempted if its topics keep changing before the write.
-	reorderTries = 3
+	// maxReorderAttempts is how often a reorder is attempted if its topics keep changing before the write.
+	maxReorderAttempts = 3
 	// awaitingControllerText is the progress text right after the first write.
 	awaitingControllerText = "waiting for the controller"
 )
@@ -76,7 +76,7 @@ func (r *batchRun) checkNewLeaders() error {
 		return err
 	}
 
-	problem := r.admin.leaderChecker().NotFetching(r.workCtx, r.planner.brokerResponses(), r.rollout.Batch())
+	problem := r.admin.activeLeaderChecker().NotFetching(r.workCtx, r.planner.brokerResponses(), r.rollout.Batch())
 	if problem != "" {
 		return r.unfitLeaderError(problem)
 	}
@@ -87,7 +87,7 @@ func (r *batchRun) checkNewLeaders() error {
 // broker as up and in sync until its session ends.
 func (r *batchRun) checkNewLeadersRespond() error {
 	newLeaders := leaders.Targets(r.rollout.Batch())
-	problem := r.admin.leaderChecker().Lost(r.workCtx, r.planner.brokerResponses(), newLeaders)
+	problem := r.admin.activeLeaderChecker().Lost(r.workCtx, r.planner.brokerResponses(), newLeaders)
 	if problem != "" {
 		return r.unfitLeaderError(problem)
 	}
@@ -110,7 +110,7 @@ type batchState struct {
 
 // readBatchState reads the current batch's partitions, and begins the plan of its next step.
 func (r *batchRun) readBatchState() (batchState, error) {
-	d := r.newStep()
+	d := r.newStepDraft()
 	cluster := d.surveyPartitions(partitionsOfChanges(r.rollout.Batch()))
 	return batchState{cluster: cluster, nextStep: d}, d.failure()
 }
@@ -131,7 +131,7 @@ func (r *batchRun) reorder() (batchState, error) {
 		err = r.sendStep(current.nextStep, func() (string, error) {
 			return r.sendReorderRequest(reorders)
 		})
-		if isVersionConflict(err) && attempt < reorderTries {
+		if isVersionConflict(err) && attempt < maxReorderAttempts {
 			continue // a znode has changed since it was read, and nothing was written
 		}
 		if err != nil {
@@ -162,7 +162,7 @@ func (r *batchRun) sendReorderRequest(reorders []znode.PartitionReassignment) (s
 			accepted++
 			continue
 		}
-		r.final.Denied = append(r.final.Denied, result)
+		r.results.rejectedReorders = append(r.results.rejectedReorders, result)
 		r.rollout.Drop(result.TopicPartition, "the controller rejected the new order: "+result.Error.String())
 	}
 	return fmt.Sprintf("%d of %d accepted", accepted, len(results)), err
@@ -252,7 +252,7 @@ func (r *batchRun) awaitStep(requestPath string) (batchState, error) {
 
 	ctx, cancel := context.WithTimeout(r.workCtx, r.stepTimeout())
 	defer cancel()
-	gone, err := awaitGone(ctx, r.planner.Source, requestPath)
+	gone, err := awaitZnodeGone(ctx, r.planner.Source, requestPath)
 	if err != nil {
 		return batchState{}, err
 	}
@@ -263,8 +263,8 @@ func (r *batchRun) awaitStep(requestPath string) (batchState, error) {
 	return r.readBatchState()
 }
 
-// awaitGone polls until a znode is gone or ctx is done, and reports whether the znode is gone.
-func awaitGone(ctx context.Context, src Source, path string) (gone bool, err error) {
+// awaitZnodeGone polls until a znode is gone or ctx is done, and reports whether the znode is gone.
+func awaitZnodeGone(ctx context.Context, src Source, path string) (gone bool, err error) {
 	for {
 		result := src.Do(&model.Call{Purpose: "follow", Ops: []model.Op{{Kind: model.OpExists, Path: path}}})
 		code := result.Code

@@ -27,9 +27,9 @@ func (p *Planner) brokerResponses() state.BrokerAnswers {
 	return p.queried.BrokerAnswers()
 }
 
-// warnOfBrokers warns of the brokers that couldn't be queried, and of those that would fail to do
+// warnOfUnhealthyBrokers warns of the brokers that couldn't be queried, and of those that would fail to do
 // their part in any change.
-func (d *draft) warnOfBrokers() {
+func (d *draft) warnOfUnhealthyBrokers() {
 	if failure := d.planner.queryFailure; failure.Total {
 		d.warn("this plan rests on the znodes alone, because %s", failure)
 	} else if failure.Why != "" {
@@ -68,16 +68,16 @@ func (c *Operation) checkBrokersWereQueried() error {
 	return nil
 }
 
-// fitLeadersCheck is the name under which a plan lists the check of its new leaders.
-const fitLeadersCheck = "the new leaders are able to lead"
+// newLeadersCheckName is the name under which a plan lists the check of its new leaders.
+const newLeadersCheckName = "the new leaders are able to lead"
 
-// checkPreferred refuses a new replica list whose first replica must not lead. That replica would be
+// checkPreferredLeader refuses a new replica list whose first replica must not lead. That replica would be
 // elected when the old leader leaves, or by the automatic balancer. The advice is a sentence such as
 // "Put another broker first".
-func (d *draft) checkPreferred(tp model.TopicPartition, replicas []int32, advice string) {
+func (d *draft) checkPreferredLeader(tp model.TopicPartition, replicas []int32, advice string) {
 	preferred := replicas[0]
 	if why := d.leaderObjection(tp, preferred); why != "" && !d.refused() {
-		d.refuse(fitLeadersCheck, "broker %d must not become the leader of %s: %s. %s", preferred, tp, why, advice)
+		d.refuse(newLeadersCheckName, "broker %d must not become the leader of %s: %s. %s", preferred, tp, why, advice)
 	}
 }
 
@@ -89,9 +89,9 @@ func (d *draft) leaderObjection(tp model.TopicPartition, broker int32) string {
 	return d.planner.queried.ReplicaMayLead(tp, broker).Objection()
 }
 
-// addNoteOnNewLeaders notes that the new leaders are unchecked, if kstate didn't try to query the brokers.
-// If it tried and failed, warnOfBrokers says so.
-func (d *draft) addNoteOnNewLeaders() {
+// addNoteOnUncheckedLeaders notes that the new leaders are unchecked, if kstate didn't try to query the brokers.
+// If it tried and failed, warnOfUnhealthyBrokers says so.
+func (d *draft) addNoteOnUncheckedLeaders() {
 	notAttempted := d.planner.queried == nil && !d.planner.queryFailure.Total
 	if notAttempted {
 		// The note ends with "brokers were not queried (--ask-brokers)".
@@ -103,7 +103,7 @@ func (d *draft) addNoteOnNewLeaders() {
 // several batches can't check them between two batches either.
 func (d *draft) warnOfUncheckableLeaders(v *model.View, changes []command.LeaderChange) {
 	if d.planner.queryFailure.Total {
-		return // warnOfBrokers reports that no broker has responded
+		return // warnOfUnhealthyBrokers reports that no broker has responded
 	}
 
 	responses := d.planner.brokerResponses()
@@ -121,8 +121,8 @@ func (d *draft) warnOfUncheckableLeaders(v *model.View, changes []command.Leader
 	}
 }
 
-// addNoteOnBypassedGuards notes what a write to ZooKeeper bypasses, if the brokers may enforce anything.
-func (d *draft) addNoteOnBypassedGuards() {
+// addNoteOnBypassedAuthorization notes what a write to ZooKeeper bypasses, if the brokers may enforce anything.
+func (d *draft) addNoteOnBypassedAuthorization() {
 	if d.brokersMayHaveAuthorizerOrPolicy() {
 		d.addNote("kstate writes directly to ZooKeeper, which bypasses the brokers' policies and Kafka's ACLs")
 	}

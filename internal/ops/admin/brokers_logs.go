@@ -14,9 +14,9 @@ import (
 // and which old logs are in its way. Planner.queried is the cluster's state including their responses, or
 // nil if there are none.
 
-// knownLoss describes what an unclean election will lose. It returns "" if the election is clean, or
+// describeUncleanLoss describes what an unclean election will lose. It returns "" if the election is clean, or
 // if the brokers' responses don't show the loss.
-func (d *draft) knownLoss(election *model.PreviewResult) string {
+func (d *draft) describeUncleanLoss(election *model.PreviewResult) string {
 	if d.planner.queried == nil || !election.Verdict.Unclean {
 		return ""
 	}

@@ -56,7 +56,7 @@ func TestUnattendedChangeNeedsTheBrokers(t *testing.T) {
 }
 
 func TestBorrowedLoginWritesNothing(t *testing.T) {
-	a := &Administrator{Probe: unusableProber, ProbeOnlyReads: func() bool { return true }}
+	a := &Administrator{Probe: unusableProber, BorrowsBrokerLogin: func() bool { return true }}
 
 	if _, err := a.connectFallback(); !errors.Is(err, ErrLoginOnlyReads) {
 		t.Errorf("got the error %v, want %v", err, ErrLoginOnlyReads)

@@ -52,7 +52,7 @@ func (p *Planner) CancelDeletion(topics ...string) (*Plan, error) {
 
 	d.planControllerElection()
 	d.checkNotAlreadyCancelled()
-	d.checkSize(splitTheChange)
+	d.checkTransactionSize(adviceSplitChange)
 	d.plan.followCancellation(topics)
 	return d.finish()
 }
@@ -115,7 +115,7 @@ func (d *draft) checkDeletionRequested(topic string, marker model.Znode) bool {
 // mayBeHalfDeleted reports whether the znodes suggest that a topic's partitions are offline because its
 // deletion began, and its marker was then removed by hand.
 func (d *draft) mayBeHalfDeleted(topic string) bool {
-	return slices.Contains(d.planner.doubtfulOutages, topic)
+	return slices.Contains(d.planner.maybeHalfDeleted, topic)
 }
 
 // rescueOfLastCopies reports whether a deletion is waiting for a broker that is hung or cut off from the

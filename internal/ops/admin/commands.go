@@ -96,7 +96,7 @@ func (a *Administrator) prepareReassignCommand(c command.Reassign) (*Operation, 
 		// Unless kstate is the controller, prefer the znode to the route in via.
 		if a.Engine == nil {
 			plan, err := p.Reassign(list)
-			needsRequest := err == nil && plan.needsRequest != ""
+			needsRequest := err == nil && plan.changeNeedingRequest != ""
 			if !needsRequest {
 				return plan, err
 			}
@@ -138,9 +138,9 @@ func (a *Administrator) prepareUncleanElectionIn(scope electionScope) (*Operatio
 		return nil, errors.New("an unclean election applies to a partition, a topic or all partitions, not to a broker")
 	}
 
-	a.awaitLastBatch() // the controller may still be handling the last request of an interrupted run
+	a.awaitRecentRequests() // the controller may still be handling the last request of an interrupted run
 	return a.prepareRequest(func(p *Planner, via string) (*Plan, error) {
-		return p.electIn(model.OfflineUncleanStrategy, scope, via)
+		return p.electInScope(model.OfflineUncleanStrategy, scope, via)
 	})
 }
 

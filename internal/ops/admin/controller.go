@@ -83,8 +83,8 @@ func (d *draft) checkControllerMovable(controller, epoch model.Znode) {
 
 // A controllerMoveFollower waits for a new controller to be elected. Its fields describe the old one.
 type controllerMoveFollower struct {
-	from     int32 // its broker ID
-	epoch    int32
+	oldID    int32 // its broker ID
+	oldEpoch int32
 	oldCzxid int64 // the czxid of its /controller znode
 }
 
@@ -99,7 +99,7 @@ func newControllerMoveFollower(controller, epoch model.Znode) *controllerMoveFol
 	if err != nil {
 		oldEpoch = anyEpoch
 	}
-	return &controllerMoveFollower{from: oldID, epoch: oldEpoch, oldCzxid: controller.Stat.Czxid}
+	return &controllerMoveFollower{oldID: oldID, oldEpoch: oldEpoch, oldCzxid: controller.Stat.Czxid}
 }
 
 func (f *controllerMoveFollower) Poll(cluster *state.Cluster, _ time.Time) Progress {
@@ -107,10 +107,10 @@ func (f *controllerMoveFollower) Poll(cluster *state.Cluster, _ time.Time) Progr
 	z, exists := cluster.Znode(znode.ControllerPath)
 
 	// The new epoch and the new znode may become visible in either order, so wait for both.
-	isOldEpoch := current.Epoch <= f.epoch
+	isOldEpoch := current.Epoch <= f.oldEpoch
 	isOldZnode := exists && z.Stat.Czxid == f.oldCzxid
 	if isOldEpoch || isOldZnode {
-		status := fmt.Sprintf("waiting for broker %d to resign; no broker has taken over yet", f.from)
+		status := fmt.Sprintf("waiting for broker %d to resign; no broker has taken over yet", f.oldID)
 		return Progress{State: "running", Text: status}
 	}
 	if current.ID < 0 {
@@ -118,7 +118,7 @@ func (f *controllerMoveFollower) Poll(cluster *state.Cluster, _ time.Time) Progr
 	}
 
 	status := fmt.Sprintf("broker %d is the controller, epoch %d", current.ID, current.Epoch)
-	if current.ID == f.from {
+	if current.ID == f.oldID {
 		status = fmt.Sprintf("broker %d is the controller again, epoch %d", current.ID, current.Epoch)
 	}
 	return Progress{State: "done", Result: Done, Text: status}

@@ -27,8 +27,8 @@ type draft struct {
 	epochZnode     *model.Znode               // /controller_epoch, as read by checkController
 	lastSurvey     surveyResult               // the last bulk read of topics and their partitions (see survey.go)
 
-	reading *progress.Task // shows the progress of a bulk read; may be nil
-	moves   moveSummary    // collected while a reassignment is planned
+	readProgress *progress.Task // shows the progress of a bulk read; may be nil
+	moves        moveSummary    // collected while a reassignment is planned
 }
 
 // finish returns the plan, or the error of the first failed read.
@@ -47,13 +47,13 @@ func (d *draft) finish() (*Plan, error) {
 	}
 
 	writesZnodes := len(p.Writes) > 0
-	sendsRequest := p.Ask != nil
+	sendsRequest := p.ControllerRequest != nil
 	if writesZnodes || sendsRequest {
-		d.warnOfBrokers()
+		d.warnOfUnhealthyBrokers()
 	}
 	if writesZnodes {
 		d.requireSameEpoch()
-		d.addNoteOnBypassedGuards()
+		d.addNoteOnBypassedAuthorization()
 	}
 	return p, nil
 }
@@ -190,11 +190,11 @@ const (
 	opOverheadBytes = 128
 )
 
-// splitTheChange is the usual advice for checkSize.
-const splitTheChange = "split the change"
+// adviceSplitChange is the usual advice for checkTransactionSize.
+const adviceSplitChange = "split the change"
 
-// checkSize refuses a transaction that is too large. The advice says how to make it smaller.
-func (d *draft) checkSize(advice string) {
+// checkTransactionSize refuses a transaction that is too large. The advice says how to make it smaller.
+func (d *draft) checkTransactionSize(advice string) {
 	if size := transactionBytes(d.plan); size > maxTransactionBytes {
 		d.refuse("the change fits in one ZooKeeper transaction",
 			"the change is %d bytes, but ZooKeeper accepts only 1048575 at once (jute.maxbuffer): %s", size, advice)

@@ -79,8 +79,8 @@ func (d *draft) readOps(ops ...model.Op) []model.OpResult {
 // doWithProgress passes a call to the Source, and doesn't record a failure in d.err. If the Source
 // is a connection to ZooKeeper, it also updates the progress display.
 func (d *draft) doWithProgress(c *model.Call) model.Result {
-	if conn, ok := d.planner.Source.(*zkwatch.Conn); ok && d.reading != nil {
-		return conn.DoCounting(c, d.reading.Add)
+	if conn, ok := d.planner.Source.(*zkwatch.Conn); ok && d.readProgress != nil {
+		return conn.DoCounting(c, d.readProgress.Add)
 	}
 	return d.planner.Source.Do(c)
 }

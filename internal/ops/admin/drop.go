@@ -47,7 +47,7 @@ func PlanDrop(
 
 	drop.warnOfRebalance(p, before)
 	drop.describe(p)
-	p.rankWarnings()
+	p.sortWarnings()
 	return &p.Plan
 }
 
@@ -128,7 +128,7 @@ func afterWithdrawal(snap *state.Snapshot, w *model.Withdrawal) *state.Snapshot 
 
 // addRiskOfResumedDeletions marks p as losing data if the simulated new epoch has deleted any records.
 func addRiskOfResumedDeletions(p *Plan) {
-	deleted := slices.Concat(p.effects.erased, p.effects.gone)
+	deleted := slices.Concat(p.effects.erasedTopics, p.effects.deletedTopics)
 	if len(deleted) == 0 {
 		return
 	}

@@ -15,11 +15,11 @@ type effects struct {
 	topics     map[string]int64 // each topic's czxid, to distinguish it from a recreated topic
 	partitions map[model.TopicPartition]effect
 
-	erased []string // topics whose records the brokers will delete, even if the deletion then gets stuck
-	gone   []string // topics whose deletion will complete
+	erasedTopics  []string // topics whose records the brokers will delete, even if the deletion then gets stuck
+	deletedTopics []string // topics whose deletion will complete
 
-	lost   []model.TopicPartition // partitions that will lose records in an election
-	atRisk []model.TopicPartition // partitions that will lose records if an assumption is wrong
+	lostPartitions   []model.TopicPartition // partitions that will lose records in an election
+	atRiskPartitions []model.TopicPartition // partitions that will lose records if an assumption is wrong
 }
 
 func newEffects() effects {
@@ -61,13 +61,13 @@ func (e effect) String() string {
 	return description
 }
 
-// addTrial records the results of simulating the plan on a copy of the cluster. The views show the copy
+// addSimulation records the results of simulating the plan on a copy of the cluster. The views show the copy
 // before and after the simulation, and diff sums up the harm done on the way.
-func (e *effects) addTrial(diff *whatif.Difference, before, after *model.View) {
-	e.erased = slices.Sorted(slices.Values(diff.Erased))
-	e.gone = diff.Gone
-	e.lost = diff.Lost
-	e.atRisk = slices.Concat(e.atRisk, diff.Guessed) // their new leaders may not have been in sync
+func (e *effects) addSimulation(diff *whatif.Difference, before, after *model.View) {
+	e.erasedTopics = slices.Sorted(slices.Values(diff.Erased))
+	e.deletedTopics = diff.Gone
+	e.lostPartitions = diff.Lost
+	e.atRiskPartitions = slices.Concat(e.atRiskPartitions, diff.Guessed) // their new leaders may not have been in sync
 
 	losesRecords := setOf(diff.Lost)
 	rejectsWrites := setOf(diff.Refusing)
@@ -106,9 +106,9 @@ const (
 // forecastDeletion returns how far the topic's deletion will get.
 func (e *effects) forecastDeletion(topic string) deletionForecast {
 	switch {
-	case slices.Contains(e.gone, topic):
+	case slices.Contains(e.deletedTopics, topic):
 		return deletionFinishes
-	case slices.Contains(e.erased, topic):
+	case slices.Contains(e.erasedTopics, topic):
 		return deletionGetsStuck
 	default:
 		return deletionMakesNoProgress

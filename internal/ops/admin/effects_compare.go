@@ -73,7 +73,7 @@ func changedPartitions(confirmed, fresh *effects) string {
 
 // changedDeletion compares how far each topic's deletion will get.
 func changedDeletion(confirmed, fresh *effects) string {
-	for _, topic := range slices.Concat(confirmed.erased, confirmed.gone, fresh.erased, fresh.gone) {
+	for _, topic := range slices.Concat(confirmed.erasedTopics, confirmed.deletedTopics, fresh.erasedTopics, fresh.deletedTopics) {
 		forecast := fresh.forecastDeletion(topic)
 		if forecast == confirmed.forecastDeletion(topic) {
 			continue
@@ -135,8 +135,8 @@ func writesFixedPath(op model.Op) bool { return op.Kind.Writes() && !op.Sequenti
 // changedRisk looks for a partition whose records only the fresh plan endangers, and then compares the
 // risks as they are shown to the operator.
 func changedRisk(confirmed, fresh *Plan) string {
-	accepted := setOf(slices.Concat(confirmed.effects.lost, confirmed.effects.atRisk))
-	for _, tp := range slices.Concat(fresh.effects.lost, fresh.effects.atRisk) {
+	accepted := setOf(slices.Concat(confirmed.effects.lostPartitions, confirmed.effects.atRiskPartitions))
+	for _, tp := range slices.Concat(fresh.effects.lostPartitions, fresh.effects.atRiskPartitions) {
 		if !accepted[tp] {
 			return tp.String() + " could now lose records"
 		}

@@ -23,8 +23,8 @@ func newConfirmedPlan() *Plan {
 	}}
 	p.effects.topics["t"] = 5 // its czxid
 	p.effects.partitions[model.TP("t", 0)] = effect{from: []int32{1}, to: []int32{2}}
-	p.effects.erased = []string{"old"}
-	p.effects.atRisk = []model.TopicPartition{model.TP("t", 0)}
+	p.effects.erasedTopics = []string{"old"}
+	p.effects.atRiskPartitions = []model.TopicPartition{model.TP("t", 0)}
 	return p
 }
 
@@ -56,7 +56,7 @@ func TestWhatChanged(t *testing.T) {
 		// Harmless differences.
 		{"same plan", func(*Plan) {}, ""},
 		{"newer znode with the same data", func(p *Plan) { p.Writes[0].Before.Stat.Version++ }, ""},
-		{"fewer partitions at risk", func(p *Plan) { p.effects.atRisk = nil }, ""},
+		{"fewer partitions at risk", func(p *Plan) { p.effects.atRiskPartitions = nil }, ""},
 
 		// The plan as a whole.
 		{"other cluster", func(p *Plan) { p.ClusterID = "two" }, "this is now cluster two"},
@@ -79,11 +79,11 @@ func TestWhatChanged(t *testing.T) {
 		},
 
 		// Pending deletions.
-		{"deletion finishes", func(p *Plan) { p.effects.gone = []string{"old"} }, "the deletion of old would now finish"},
-		{"deletion stalls", func(p *Plan) { p.effects.erased = nil }, "the deletion of old would now make no progress"},
+		{"deletion finishes", func(p *Plan) { p.effects.deletedTopics = []string{"old"} }, "the deletion of old would now finish"},
+		{"deletion stalls", func(p *Plan) { p.effects.erasedTopics = nil }, "the deletion of old would now make no progress"},
 		{
 			"another deletion starts",
-			func(p *Plan) { p.effects.erased = []string{"old", "u"} },
+			func(p *Plan) { p.effects.erasedTopics = []string{"old", "u"} },
 			"the deletion of u would now delete records",
 		},
 
@@ -98,8 +98,8 @@ func TestWhatChanged(t *testing.T) {
 		{"no writes", func(p *Plan) { p.Writes = nil }, "/a would no longer be written"},
 
 		// The risk.
-		{"new loss", func(p *Plan) { p.effects.lost = []model.TopicPartition{t1} }, "t-1 could now lose records"},
-		{"new risk", func(p *Plan) { p.effects.atRisk = []model.TopicPartition{t0, t1} }, "t-1 could now lose records"},
+		{"new loss", func(p *Plan) { p.effects.lostPartitions = []model.TopicPartition{t1} }, "t-1 could now lose records"},
+		{"new risk", func(p *Plan) { p.effects.atRiskPartitions = []model.TopicPartition{t0, t1} }, "t-1 could now lose records"},
 		{"new assumption", func(p *Plan) { p.Assumed = []string{"it is off"} }, "assumes that it is off"},
 	}
 	for _, tt := range tests {
@@ -112,7 +112,7 @@ func TestWhatChanged(t *testing.T) {
 	}
 }
 
-// The recheck can notice a result of the preflight only if addTrial records it as an effect. Each case
+// The recheck can notice a result of the preflight only if addSimulation records it as an effect. Each case
 // simulates a change to testCluster (see cluster_test.go), and compares it with a plan without effects.
 func TestPreflightResultsBecomeEffects(t *testing.T) {
 	t0 := []model.TopicPartition{model.TP("t", 0)}
@@ -144,7 +144,7 @@ func TestPreflightResultsBecomeEffects(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			rechecked := &Plan{effects: newEffects()}
 
-			rechecked.effects.addTrial(&tt.diff, clusterOf(testCluster()).View(), clusterOf(tt.after).View())
+			rechecked.effects.addSimulation(&tt.diff, clusterOf(testCluster()).View(), clusterOf(tt.after).View())
 
 			checkWhatChanged(t, &Plan{effects: newEffects()}, rechecked, tt.want)
 		})

@@ -57,9 +57,9 @@ type Engine interface {
 // viaEngine follows "via" in a plan whose request goes to the Engine.
 const viaEngine = "kstate's own controller"
 
-// checkEngine refuses a plan if the paused Engine has urgent work. ZooKeeper doesn't show the
+// checkEngineUrgentWork refuses a plan if the paused Engine has urgent work. ZooKeeper doesn't show the
 // effects of that work yet, so the plan can't have taken them into account.
-func (a *Administrator) checkEngine(p *Plan) error {
+func (a *Administrator) checkEngineUrgentWork(p *Plan) error {
 	if a.Engine == nil || p.failover.isByEngine() {
 		return nil
 	}
@@ -79,7 +79,7 @@ func (a *Administrator) dashboardStepTimeout() time.Duration {
 	if a.Engine != nil {
 		return time.Hour
 	}
-	return batchTimeout
+	return defaultStepTimeout
 }
 
 // electLeaders sends an ElectLeaders request to the Engine, or else to the cluster's controller.

@@ -25,7 +25,7 @@ func (a *Administrator) electInEngine(strategy model.Strategy, scope electionSco
 	}
 
 	op.callController = func(ctx context.Context) (outcome string, err error) {
-		request := op.plan.Ask
+		request := op.plan.ControllerRequest
 		_, err = a.Engine.Ask(ctx, request)
 		return "the controller ran the election", err
 	}

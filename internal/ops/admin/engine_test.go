@@ -135,7 +135,7 @@ func TestAbandonmentEndsChangeOnlyOnceConfirmed(t *testing.T) {
 func TestAbandonedDeletionWithoutMarkerIsNotWithdrawn(t *testing.T) {
 	const stopsBatches = false
 	abandonment := new(Administrator).Abandon(model.Withdrawal{}, stopsBatches)
-	deletion := &Operation{isUnwritten: true}
+	deletion := &Operation{markerIsUnwritten: true}
 	deletion.abandonment.Store(abandonment)
 
 	if got, want := deletion.withdrawalProgress().State, "held"; got != want {
@@ -168,10 +168,10 @@ func TestVanishedStandInIsNotBlamedOnController(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			cluster := clusterOf(testCluster())
 			deletion := &Operation{
-				admin:       new(Administrator),
-				plan:        &Plan{Plan: command.Plan{Erases: true}, Topics: []string{"t"}},
-				follower:    &deletionFollower{topic: "t", czxid: testCzxid},
-				isUnwritten: true,
+				admin:             new(Administrator),
+				plan:              &Plan{Plan: command.Plan{Erases: true}, Topics: []string{"t"}},
+				follower:          &deletionFollower{topic: "t", czxid: testCzxid},
+				markerIsUnwritten: true,
 			}
 
 			var end Progress

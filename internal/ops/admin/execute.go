@@ -24,15 +24,15 @@ func Execute(ctx context.Context, conn *zkwatch.Conn, p *Plan, log *Audit, timeo
 	}
 
 	session := conn.State().SessionID
-	if err := log.Intent(&p.Plan, session); err != nil {
-		return fmt.Errorf("%s, because it could not be recorded first: %w", p.notWritten(), err)
+	if err := log.RecordIntent(&p.Plan, session); err != nil {
+		return fmt.Errorf("%s, because it could not be recorded first: %w", p.notWrittenClause(), err)
 	}
 
 	if err := sendTransaction(ctx, conn, p, timeout); err != nil {
-		_ = log.Outcome(&p.Plan, session, err.Error()) // the write's own error matters more
+		_ = log.RecordOutcome(&p.Plan, session, err.Error()) // the write's own error matters more
 		return err
 	}
-	if err := log.Outcome(&p.Plan, session, "written"); err != nil {
+	if err := log.RecordOutcome(&p.Plan, session, "written"); err != nil {
 		return afterWriteError{fmt.Errorf("it was written, but its outcome could not be recorded: %w", err)}
 	}
 	return nil
@@ -97,7 +97,7 @@ func tryTransaction(ctx context.Context, conn *zkwatch.Conn, p *Plan, ops []mode
 		return &WriteError{Op: writes[0], Code: denied.Code, Why: p.explainNoAuth(conn, writes[0])}, nil
 	}
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w", p.notWritten(), err)
+		return nil, fmt.Errorf("%s: %w", p.notWrittenClause(), err)
 	}
 	if len(result.Ops) != len(ops) {
 		const why = "ZooKeeper returned no result; check the cluster before you try again"
@@ -137,28 +137,28 @@ func (p *Plan) explainRejectedOp(conn *zkwatch.Conn, op model.Op, code model.Cod
 	case model.CodeInvalidACL:
 		return p.explainInvalidACL(conn)
 	case model.CodeNodeExists:
-		return fmt.Sprintf("someone else created it in the meantime; %s", p.notWritten())
+		return fmt.Sprintf("someone else created it in the meantime; %s", p.notWrittenClause())
 	case model.CodeBadVersion:
 		return fmt.Sprintf("someone else changed it in the meantime; %s; try again and check the new plan",
-			p.notWritten())
+			p.notWrittenClause())
 	case model.CodeNoNode:
 		if op.Kind == model.OpCreate {
-			return fmt.Sprintf("its parent is gone; %s", p.notWritten())
+			return fmt.Sprintf("its parent is gone; %s", p.notWrittenClause())
 		}
-		return fmt.Sprintf("someone else deleted it in the meantime; %s", p.notWritten())
+		return fmt.Sprintf("someone else deleted it in the meantime; %s", p.notWrittenClause())
 	case model.CodeReadOnlyMode:
-		return fmt.Sprintf("kstate's write gate refused it; %s", p.notWritten())
+		return fmt.Sprintf("kstate's write gate refused it; %s", p.notWrittenClause())
 	case model.CodeQuotaExceeded:
-		return fmt.Sprintf("a ZooKeeper quota was reached; %s", p.notWritten())
+		return fmt.Sprintf("a ZooKeeper quota was reached; %s", p.notWrittenClause())
 	case model.CodeMarshallingError:
-		return fmt.Sprintf("it is too large for one transaction; %s", p.notWritten())
+		return fmt.Sprintf("it is too large for one transaction; %s", p.notWrittenClause())
 	default:
 		return "check the cluster before you try again"
 	}
 }
 
-// notWritten returns a clause that says what is in the cluster after the plan has certainly failed.
-func (p *Plan) notWritten() string {
+// notWrittenClause returns a clause that says what is in the cluster after the plan has certainly failed.
+func (p *Plan) notWrittenClause() string {
 	if p.isLaterStep {
 		return "this step was not written, but the earlier ones were"
 	}

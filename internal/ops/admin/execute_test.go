@@ -197,7 +197,7 @@ func TestSecretsAreMaskedInPlanAndAuditLog(t *testing.T) {
 	}}}
 	zk := startServer(t, testCluster())
 
-	if err := zk.audit.Intent(plan, 0); err != nil {
+	if err := zk.audit.RecordIntent(plan, 0); err != nil {
 		t.Fatal(err)
 	}
 

@@ -36,15 +36,15 @@ var (
 // call requireRequest.
 type routedPlanFunc func(p *Planner, via string) (*Plan, error)
 
-// routed returns a PlanFunc that calls makePlan with the configured route. If that is ZooKeeper, and
+// withFallbackRoute returns a PlanFunc that calls makePlan with the configured route. If that is ZooKeeper, and
 // the change turns out to need an admin request, it plans again for the fallback client.
-func (a *Administrator) routed(makePlan routedPlanFunc) PlanFunc {
+func (a *Administrator) withFallbackRoute(makePlan routedPlanFunc) PlanFunc {
 	return func(p *Planner) (*Plan, error) {
 		plan, err := makePlan(p, a.via())
-		if err != nil || plan.needsRequest == "" {
+		if err != nil || plan.changeNeedingRequest == "" {
 			return plan, err
 		}
-		changeName := plan.needsRequest
+		changeName := plan.changeNeedingRequest
 
 		if isSavedSnapshot := a.Conn == nil; isSavedSnapshot {
 			return makePlan(p, viaAnyBroker)
@@ -66,7 +66,7 @@ func (a *Administrator) routed(makePlan routedPlanFunc) PlanFunc {
 }
 
 // requireRequest declares that a change, such as "an unclean election", needs an admin request, and reports
-// whether the route can carry one. If it can't, the plan is refused, and Administrator.routed tries again.
+// whether the route can carry one. If it can't, the plan is refused, and Administrator.withFallbackRoute tries again.
 func (d *draft) requireRequest(via, changeName string) bool {
 	if via != viaZooKeeper {
 		return true
@@ -74,7 +74,7 @@ func (d *draft) requireRequest(via, changeName string) bool {
 
 	const precondition = "the change can be requested"
 	d.refuse(precondition, "%s can't be requested through ZooKeeper", changeName)
-	d.plan.needsRequest = changeName
+	d.plan.changeNeedingRequest = changeName
 	return false
 }
 
@@ -84,7 +84,7 @@ func (a *Administrator) connectFallback() (*client.Client, error) {
 		return nil, ErrBrokersNotQueried
 	}
 	// For its queries, kstate may have borrowed a broker's credentials without being asked to.
-	if a.ProbeOnlyReads != nil && a.ProbeOnlyReads() {
+	if a.BorrowsBrokerLogin != nil && a.BorrowsBrokerLogin() {
 		return nil, ErrLoginOnlyReads
 	}
 	if c := a.fallback.Load(); c != nil {

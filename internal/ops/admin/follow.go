@@ -40,29 +40,29 @@ type Progress struct {
 	Blocked bool // the change is waiting for the operator, e.g. to start a broker
 
 	// For elections and replica reorders, which run in batches of partitions.
-	Leads   []ElectionOutcome       // per-partition results of the finished elections
-	Denied  []client.ReassignResult // partitions whose reorder the controller rejected
-	Missed  []leaders.Miss          // partitions that didn't end up as planned
-	Pending []model.TopicPartition  // partitions that were unfinished when the batches ended
-	Batches *command.BatchProgress  // nil unless the change runs in batches
+	Elections []ElectionOutcome       // per-partition results of the finished elections
+	Denied    []client.ReassignResult // partitions whose reorder the controller rejected
+	Missed    []leaders.Miss          // partitions that didn't end up as planned
+	Pending   []model.TopicPartition  // partitions that were unfinished when the batches ended
+	Batches   *command.BatchProgress  // nil unless the change runs in batches
 
-	// GiveBack lists commands for the operator, without connection flags. They move leadership away
+	// GiveBackCommands lists commands for the operator, without connection flags. They move leadership away
 	// from brokers that were elected, but don't serve their new partitions.
-	GiveBack []string
+	GiveBackCommands []string
 
 	// For a running reassignment.
-	Moved int // the number of partitions that have their target replicas
-	Moves int // the number of partitions to reassign
+	MovesDone  int // the number of partitions that have their target replicas
+	MovesTotal int // the number of partitions to reassign
 
-	// isLarge is set if the change has several batches, apart from the first ones, which only test that
+	// hasSeveralBatches is set if the change has several batches, apart from the first ones, which only test that
 	// the new leaders work.
-	isLarge bool
+	hasSeveralBatches bool
 }
 
 // IsRoutine reports whether p only says that a change which normally takes moments is under way.
 func (p *Progress) IsRoutine() bool {
 	isUnderWay := p.State == "queued" || p.State == "running"
-	takesLong := p.Moves > 0 || p.isLarge
+	takesLong := p.MovesTotal > 0 || p.hasSeveralBatches
 	return isUnderWay && !p.Blocked && !takesLong
 }
 

@@ -20,9 +20,9 @@ const leaderVisibleDelay = time.Second
 // partition's replicas with its target. While none of them is moving, only /admin/reassign_partitions
 // shows whether the controller has yet to start, or has finished or dropped the request.
 type reassignmentFollower struct {
-	list     []znode.PartitionReassignment   // the replicas that each partition should end up with
-	expected map[model.TopicPartition]effect // each partition's old replicas and predicted leader
-	cancels  bool                            // the targets are the original replicas
+	targets        []znode.PartitionReassignment   // the replicas that each partition should end up with
+	expected       map[model.TopicPartition]effect // each partition's old replicas and predicted leader
+	isCancellation bool                            // the targets are the original replicas
 
 	request requestTracker // tracks /admin/reassign_partitions
 	endedAt time.Time      // when all the reassignments were first seen to have ended
@@ -36,15 +36,15 @@ func (f *reassignmentFollower) Poll(s *state.Cluster, now time.Time) Progress {
 	f.request.observe(requestExists, now)
 
 	status := f.status(s.View())
-	total := len(f.list)
+	total := len(f.targets)
 	summary := f.summary(status.onTarget)
 	if status.firstMoving != "" {
 		return Progress{
-			State:   "running",
-			Text:    fmt.Sprintf("%s; %s", summary, cmp.Or(status.firstBlocked, status.firstMoving)),
-			Blocked: status.firstBlocked != "",
-			Moved:   status.onTarget,
-			Moves:   total,
+			State:      "running",
+			Text:       fmt.Sprintf("%s; %s", summary, cmp.Or(status.firstBlocked, status.firstMoving)),
+			Blocked:    status.firstBlocked != "",
+			MovesDone:  status.onTarget,
+			MovesTotal: total,
 		}
 	}
 
@@ -57,7 +57,7 @@ func (f *reassignmentFollower) Poll(s *state.Cluster, now time.Time) Progress {
 		}
 		return f.progressAfterMoves(s.View(), summary, now)
 	case requestExists && status.anyMoved:
-		return Progress{State: "running", Text: summary, Moved: status.onTarget, Moves: total}
+		return Progress{State: "running", Text: summary, MovesDone: status.onTarget, MovesTotal: total}
 	case requestExists:
 		return Progress{State: "queued", Text: fmt.Sprintf("requested; %s", summary)}
 	case !f.request.isOver(now): // the request or its effects may not be visible yet
@@ -74,10 +74,10 @@ func (f *reassignmentFollower) Poll(s *state.Cluster, now time.Time) Progress {
 }
 
 func (f *reassignmentFollower) summary(onTarget int) string {
-	if f.cancels {
-		return fmt.Sprintf("%d of %s cancelled", onTarget, text.Plural(len(f.list), "reassignment"))
+	if f.isCancellation {
+		return fmt.Sprintf("%d of %s cancelled", onTarget, text.Plural(len(f.targets), "reassignment"))
 	}
-	return fmt.Sprintf("%d of %s moved", onTarget, text.Plural(len(f.list), "partition"))
+	return fmt.Sprintf("%d of %s moved", onTarget, text.Plural(len(f.targets), "partition"))
 }
 
 // A reassignmentStatus summarizes where the partitions of a reassignmentFollower are.
@@ -92,7 +92,7 @@ type reassignmentStatus struct {
 }
 
 func (f *reassignmentFollower) status(v *model.View) (status reassignmentStatus) {
-	for _, move := range f.list {
+	for _, move := range f.targets {
 		tp := move.TopicPartition
 		current := v.Assignment(tp)
 		switch {
@@ -122,7 +122,7 @@ func (f *reassignmentFollower) status(v *model.View) (status reassignmentStatus)
 // partition that was predicted to have a leader has one.
 func (f *reassignmentFollower) progressAfterMoves(v *model.View, summary string, now time.Time) Progress {
 	var offline []model.TopicPartition
-	for _, move := range f.list {
+	for _, move := range f.targets {
 		leader := f.expected[move.TopicPartition].leader
 		expectsLeader := leader != nil && *leader != model.NoLeader
 		if expectsLeader && !v.Partition(move.TopicPartition).IsOnline() {
@@ -151,7 +151,7 @@ func (f *reassignmentFollower) isListedIn(request model.Znode) bool {
 		return true
 	}
 	listed := setOf(partitionsOfMoves(entries))
-	return slices.ContainsFunc(f.list, func(move znode.PartitionReassignment) bool {
+	return slices.ContainsFunc(f.targets, func(move znode.PartitionReassignment) bool {
 		return listed[move.TopicPartition]
 	})
 }

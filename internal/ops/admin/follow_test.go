@@ -22,7 +22,7 @@ func TestReassignmentFollower(t *testing.T) {
 		moving = `{"partitions":{"0":[1,2,3],"1":[2,3]},"adding_replicas":{"0":[3]},"removing_replicas":{"0":[1]},"version":3}`
 		moved  = `{"partitions":{"0":[2,3],"1":[2,3]},"adding_replicas":{"0":[]},"removing_replicas":{"0":[]},"version":3}`
 	)
-	follow := func(moves ...znode.PartitionReassignment) Follower { return &reassignmentFollower{list: moves} }
+	follow := func(moves ...znode.PartitionReassignment) Follower { return &reassignmentFollower{targets: moves} }
 	requestDropped := []followerStep{
 		writeAt(0, request, "{}"),
 		deleteAt(time.Millisecond, request),
@@ -131,20 +131,20 @@ func TestControllerMoveFollower(t *testing.T) {
 	runFollowerCases(t, []followerCase{
 		{
 			name:       "old controller still visible",
-			follower:   &controllerMoveFollower{from: 1, epoch: 7},
+			follower:   &controllerMoveFollower{oldID: 1, oldEpoch: 7},
 			wantState:  "running",
 			wantResult: Open,
 		},
 		{
 			name:       "no controller yet",
-			follower:   &controllerMoveFollower{from: 1, epoch: 7},
+			follower:   &controllerMoveFollower{oldID: 1, oldEpoch: 7},
 			steps:      []followerStep{deleteAt(0, "/controller")},
 			wantState:  "running",
 			wantResult: Open,
 		},
 		{
 			name:     "new controller",
-			follower: &controllerMoveFollower{from: 1, epoch: 7},
+			follower: &controllerMoveFollower{oldID: 1, oldEpoch: 7},
 			steps: []followerStep{
 				deleteAt(0, "/controller"),
 				writeAt(time.Millisecond, "/controller_epoch", "8"),

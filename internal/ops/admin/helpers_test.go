@@ -103,7 +103,7 @@ func planRepair(goal placement.Goal) PlanFunc {
 
 // planRollback plans to roll back a migration to KRaft.
 func planRollback(migration Migration) PlanFunc {
-	return func(p *Planner) (*Plan, error) { return p.TakeBack(migration, RollbackOptions{}) }
+	return func(p *Planner) (*Plan, error) { return p.RollBackMigration(migration, RollbackOptions{}) }
 }
 
 // moveTo returns the reassignment of a partition, such as "t-0", to the given brokers.
@@ -123,7 +123,7 @@ func fixedTopicID() model.Uuid { return model.Uuid{15: 9} }
 func newPlanner(tree *state.File) *Planner { return newPlannerWith(tree, Settings{}) }
 
 func newPlannerWith(tree *state.File, settings Settings) *Planner {
-	return &Planner{Source: OfSnapshot(tree.Snapshot()), Name: "a tree", Settings: settings, Draw: fixedTopicID}
+	return &Planner{Source: NewSnapshotSource(tree.Snapshot()), Name: "a tree", Settings: settings, NewUUID: fixedTopicID}
 }
 
 // serverProperties returns the settings from a server.properties that sets one config. Messages call
@@ -154,7 +154,7 @@ func mustPlanAccepted(t *testing.T, planner *Planner, change PlanFunc) *Plan {
 
 // newOfflineAdmin returns an Administrator that works on a snapshot instead of a live cluster.
 func newOfflineAdmin(t *testing.T, snap *state.Snapshot) *Administrator {
-	return &Administrator{Ctx: t.Context(), Saved: snap, Planner: &Planner{Source: OfSnapshot(snap), Name: "a tree"}}
+	return &Administrator{Ctx: t.Context(), SavedSnapshot: snap, Planner: &Planner{Source: NewSnapshotSource(snap), Name: "a tree"}}
 }
 
 // prepare plans a change and runs its preflight. The plan may be refused.

@@ -100,8 +100,8 @@ func (p *Plan) addUnintendedLoss(partitions []model.TopicPartition, warning stri
 	// The operator expects a deletion's own warning, so this one comes before it.
 	p.Warnings = slices.Insert(p.Warnings, 0, command.Warning{Text: warning, Rank: int(lossOfRecords)})
 	p.Risk = command.MayLoseData
-	p.namesLoss = false
-	p.effects.atRisk = append(p.effects.atRisk, partitions...)
+	p.lossIsRequested = false
+	p.effects.atRiskPartitions = append(p.effects.atRiskPartitions, partitions...)
 }
 
 // afterTopicCreation returns a copy of snap in which the children of /brokers/topics were the last thing to change.
@@ -133,11 +133,11 @@ func (e effect) removed() []int32 {
 // queried about only some topics, and that isn't enough.
 func (a *Administrator) readForLastCopies() (*decodedSnapshot, error) {
 	planner := a.Planner
-	if queriedAllTopics := planner.queried != nil && !planner.isNarrow(); queriedAllTopics {
+	if queriedAllTopics := planner.queried != nil && !planner.omitsTopics(); queriedAllTopics {
 		return &decodedSnapshot{snap: planner.queriedSnapshot, cluster: planner.queried}, nil
 	}
-	if a.Saved != nil { // the plan is for a saved snapshot, not a live cluster
-		return new(decodeSnapshot(a.Ctx, a.Saved)), nil
+	if a.SavedSnapshot != nil { // the plan is for a saved snapshot, not a live cluster
+		return new(decodeSnapshot(a.Ctx, a.SavedSnapshot)), nil
 	}
 	if a.deletionWasNeverRequested() {
 		return nil, nil
@@ -150,7 +150,7 @@ func (a *Administrator) readForLastCopies() (*decodedSnapshot, error) {
 	whole := decodeSnapshot(a.Ctx, snap.With(planner.Settings.Broker))
 
 	// A last copy is always out of sync or offline, and may show only in the brokers' responses about its topic.
-	if planner.isNarrow() && hasUnhealthyPartition(whole.cluster.View()) {
+	if planner.omitsTopics() && hasUnhealthyPartition(whole.cluster.View()) {
 		return nil, probe.ErrNeedsAllTopics
 	}
 	return &whole, nil

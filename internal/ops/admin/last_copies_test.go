@@ -40,12 +40,12 @@ func TestRoundThatShowsALastCopyIsNotShared(t *testing.T) {
 	}
 	round := &SharedRound{MaxAge: time.Hour}
 
-	round.offer(resultOf(testCluster().Snapshot()))
+	round.saveIfShareable(resultOf(testCluster().Snapshot()))
 	if !round.isUsable() {
 		t.Error("the round of a healthy cluster is not shared")
 	}
 
-	round.offer(resultOf(afterRemovedRequest(partitionState(2, "2"))))
+	round.saveIfShareable(resultOf(afterRemovedRequest(partitionState(2, "2"))))
 	if round.isUsable() {
 		t.Error("a round that shows a last copy is shared")
 	}

@@ -27,11 +27,11 @@ import (
 //
 // Kafka: PreferredReplicaLeaderElectionCommand, LeaderElectionCommand.
 func (p *Planner) Elect(strategy model.Strategy, topic string, partitions []int32, via string) (*Plan, error) {
-	return p.electIn(strategy, electionScope{topic: topic, partitions: partitions, broker: model.NoBroker}, via)
+	return p.electInScope(strategy, electionScope{topic: topic, partitions: partitions, broker: model.NoBroker}, via)
 }
 
-// electIn is like Elect, but takes a scope. It must select by topic and partitions, not by broker or by list.
-func (p *Planner) electIn(strategy model.Strategy, scope electionScope, via string) (*Plan, error) {
+// electInScope is like Elect, but takes a scope. It must select by topic and partitions, not by broker or by list.
+func (p *Planner) electInScope(strategy model.Strategy, scope electionScope, via string) (*Plan, error) {
 	d := p.newDraft(electionTitle(strategy, scope), scope.topic)
 	d.elect(strategy, scope, via)
 	return d.finish()
@@ -78,7 +78,7 @@ func (d *draft) elect(strategy model.Strategy, scope electionScope, via string) 
 	isUnclean := strategy == model.OfflineUncleanStrategy
 	if isUnclean {
 		d.plan.Risk = command.MayLoseData
-		d.plan.namesLoss = true // asking for an unclean election accepts its loss
+		d.plan.lossIsRequested = true // asking for an unclean election accepts its loss
 	}
 
 	d.referToKafkasTool(strategy, scope)
@@ -140,7 +140,7 @@ func (d *draft) planElections(
 		elections = notMoving
 	}
 	if len(elections) > 0 {
-		d.addNoteOnNewLeaders()
+		d.addNoteOnUncheckedLeaders()
 	}
 
 	plan, elections := d.chooseLeaders(cluster, strategy, scope, elections)
@@ -208,7 +208,7 @@ func (d *draft) chooseLeaders(
 		skip := command.LeaderSkip{Why: why, Partitions: skippedByReason[why], Unmet: true}
 		plan.Skips = append(plan.Skips, skip)
 		if len(kept) == 0 {
-			d.refuse(fitLeadersCheck, "%s", &skip)
+			d.refuse(newLeadersCheckName, "%s", &skip)
 		} else {
 			d.warn("%s", &skip)
 		}

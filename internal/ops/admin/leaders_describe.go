@@ -66,7 +66,7 @@ func (d *draft) electionResultText(r *model.PreviewResult) string {
 	case r.Error != model.ErrNone:
 		return fmt.Sprintf("leader %s (unchanged because %s)", from, r.Why)
 	case r.Verdict.Unclean:
-		loss := cmp.Or(d.knownLoss(r), "any records it is missing will be lost")
+		loss := cmp.Or(d.describeUncleanLoss(r), "any records it is missing will be lost")
 		return fmt.Sprintf("leader %s -> %d, UNCLEAN: %s", from, to, loss)
 	case allowsUnclean && brokersWereQueried:
 		return fmt.Sprintf("leader %s -> %d, which is in sync", from, to)
@@ -90,7 +90,7 @@ func (d *draft) warnOfWorseBalance(v *model.View, counts []model.LeaderCount, sc
 		warning = fmt.Sprintf("%s, not counting other topics. To even it out instead, run kstate elect balance",
 			imbalance)
 	}
-	d.plan.warnOfKind(hindrance, command.LessEvenWarning, warning)
+	d.plan.warnOfKind(riskOfFailure, command.LessEvenWarning, warning)
 }
 
 // warnOfFailingElections warns of the elections that are predicted to fail, and returns their number.

@@ -21,7 +21,7 @@ import (
 func (p *Planner) MoveLeaders(cmd command.MoveLeaders, via, saveTo string) (*Plan, error) {
 	topic := cmd.Scope.Subject.Topic
 	d := p.newDraft("change leaders", topic)
-	d.plan.namesLoss = cmd.Unclean // allowing unclean elections accepts their loss
+	d.plan.lossIsRequested = cmd.Unclean // allowing unclean elections accepts their loss
 	cluster := d.surveyTopicOrAll(topic, cmd.Partitions)
 	if d.err != nil { // a read has failed
 		return d.finish()
@@ -76,7 +76,7 @@ func (d *draft) planLeaderChanges(
 		d.plan.Instead = describeLosslessAlternative(cluster.View, leaderPlan)
 		d.requireRequest(via, nameUncleanElection(cmd))
 	}
-	d.addNoteOnNewLeaders()
+	d.addNoteOnUncheckedLeaders()
 
 	// After the last batch, the run reads the cluster again to see whether any change is still needed.
 	findRemaining := func(later *draft) (*model.View, *command.LeaderPlan) {

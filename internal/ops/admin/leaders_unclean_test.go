@@ -45,7 +45,7 @@ func TestUncleanElectionTakesLongestLog(t *testing.T) {
 	longestLogs := planLeaderMove("t", command.MoveLeaders{Goal: command.LongestLogs, Unclean: true}, byRequest)
 	kafkasChoice := func(p *Planner) (*Plan, error) {
 		scope := electionScopeOf(command.RunElection{KafkasChoice: true})
-		return p.electIn(model.OfflineUncleanStrategy, scope, byRequest)
+		return p.electInScope(model.OfflineUncleanStrategy, scope, byRequest)
 	}
 
 	tests := []struct {

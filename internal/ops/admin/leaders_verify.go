@@ -18,17 +18,17 @@ import (
 // from the controller. So after each batch of elections, kstate asks the new leaders themselves, if it may query
 // the brokers. To limit the damage, the first batch gives each new leader only one partition.
 
-// The new leaders of a batch get leadTimeout to learn of their election, plus reorderDelay for each partition whose
+// The new leaders of a batch get newLeaderTimeout to learn of their election, plus timeoutPerReorder for each partition whose
 // replicas are reordered, because the controller sends those requests first.
 const (
-	leadTimeout  = 5 * time.Second
-	reorderDelay = 200 * time.Millisecond
+	newLeaderTimeout  = 5 * time.Second
+	timeoutPerReorder = 200 * time.Millisecond
 )
 
 // The values of ElectionOutcome.Error for a new leader that has not taken over.
 const (
-	notServing   = "LEADER_NOT_SERVING"   // the broker responds that it isn't the leader
-	notAnswering = "LEADER_NOT_ANSWERING" // the broker has stopped responding
+	codeNotServing   = "LEADER_NOT_SERVING"   // the broker responds that it isn't the leader
+	codeNotAnswering = "LEADER_NOT_ANSWERING" // the broker has stopped responding
 )
 
 // A leaderChecker verifies new leaders before and after their election. It is the subset of probe.Prober's
@@ -50,7 +50,7 @@ type leaderChecker interface {
 // Prober would return only after a timeout.
 func (a *Administrator) CheckLeadersWith(c leaderChecker) { a.checkerOverride = c }
 
-func (a *Administrator) leaderChecker() leaderChecker {
+func (a *Administrator) activeLeaderChecker() leaderChecker {
 	if a.checkerOverride != nil {
 		return a.checkerOverride
 	}
@@ -71,7 +71,7 @@ func (a *Administrator) verifyLeaders(
 		return
 	}
 
-	doubts := a.leaderChecker().NotLeading(ctx, earlier, elected, timeout)
+	doubts := a.activeLeaderChecker().NotLeading(ctx, earlier, elected, timeout)
 	for i := range outcomes {
 		o := &outcomes[i]
 		if _, wasElected := elected[o.TopicPartition]; !wasElected {
@@ -83,10 +83,10 @@ func (a *Administrator) verifyLeaders(
 		case !hasDoubt:
 			o.Verified = true
 		case doubt.Refuses:
-			o.Error = notServing
+			o.Error = codeNotServing
 			o.Why = doubt.Why
 		case doubt.Silent:
-			o.Error = notAnswering
+			o.Error = codeNotAnswering
 			o.Why = doubt.Why
 		default: // inconclusive, so the election still counts as a success
 			o.Why = "not verified: " + doubt.Why
@@ -94,24 +94,24 @@ func (a *Administrator) verifyLeaders(
 	}
 }
 
-// unservedError says that new leaders have failed to take over their partitions.
-type unservedError struct {
+// failedLeadersError says that new leaders have failed to take over their partitions.
+type failedLeadersError struct {
 	partitions []model.TopicPartition // never empty
 	leaders    []int32
 	refused    bool // they respond that they don't lead; if false, they don't respond
 }
 
-// unservedIn returns the error for the new leaders that refuse to lead or, if there are none, for those
+// findFailedLeaders returns the error for the new leaders that refuse to lead or, if there are none, for those
 // that don't respond. It returns nil if there are neither.
-func unservedIn(outcomes []ElectionOutcome) *unservedError {
-	if err := leadersFailingWith(notServing, outcomes); err != nil {
+func findFailedLeaders(outcomes []ElectionOutcome) *failedLeadersError {
+	if err := leadersFailingWith(codeNotServing, outcomes); err != nil {
 		return err
 	}
-	return leadersFailingWith(notAnswering, outcomes)
+	return leadersFailingWith(codeNotAnswering, outcomes)
 }
 
 // leadersFailingWith returns the error for the outcomes that have the given code, or nil if there are none.
-func leadersFailingWith(code string, outcomes []ElectionOutcome) *unservedError {
+func leadersFailingWith(code string, outcomes []ElectionOutcome) *failedLeadersError {
 	var partitions []model.TopicPartition
 	var leaders []int32
 	for _, o := range outcomes {
@@ -125,10 +125,10 @@ func leadersFailingWith(code string, outcomes []ElectionOutcome) *unservedError 
 	}
 
 	slices.Sort(leaders)
-	return &unservedError{partitions: partitions, leaders: slices.Compact(leaders), refused: code == notServing}
+	return &failedLeadersError{partitions: partitions, leaders: slices.Compact(leaders), refused: code == codeNotServing}
 }
 
-func (e *unservedError) Error() string {
+func (e *failedLeadersError) Error() string {
 	partitions := text.FirstOf(e.partitions, maxListed, ", ")
 	leaders := model.NameBrokers(e.leaders)
 	if e.refused {
@@ -139,7 +139,7 @@ func (e *unservedError) Error() string {
 
 // explain returns the error's text and a command that shows the cause. Between them it puts runSummary, which is
 // a sentence without its period, such as "The run stopped after 1 of 3 batches, with ...".
-func (e *unservedError) explain(runSummary string) string {
+func (e *failedLeadersError) explain(runSummary string) string {
 	subject := finding.WhyArguments(model.PartitionAsSubject(e.partitions[0]))
 	return fmt.Sprintf("%v. %s. For the cause, see: kstate why %s", e, runSummary, subject)
 }

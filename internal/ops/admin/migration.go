@@ -25,19 +25,19 @@ type Migration struct {
 	Warnings        []string // things the operator must verify
 }
 
-// RollbackOptions holds the operator's choices for TakeBack.
+// RollbackOptions holds the operator's choices for RollBackMigration.
 type RollbackOptions struct {
 	Clean          bool // only delete a leftover /migration
 	AcceptDataLoss bool // go ahead even if the Migration is Unverified
 }
 
-// TakeBack plans the rollback of a migration to KRaft. In one transaction, it raises the controller
+// RollBackMigration plans the rollback of a migration to KRaft. In one transaction, it raises the controller
 // epoch above all other epochs and deletes /controller and /migration, so that a broker becomes the
 // controller. Steps that aren't needed are skipped.
-func (p *Planner) TakeBack(m Migration, opt RollbackOptions) (*Plan, error) {
+func (p *Planner) RollBackMigration(m Migration, opt RollbackOptions) (*Plan, error) {
 	const confirmWord = "back"
 	d := p.newDraftAllowingKRaft("go back to ZooKeeper mode", confirmWord)
-	d.plan.namesLoss = true // asking for a rollback accepts its loss
+	d.plan.lossIsRequested = true // asking for a rollback accepts its loss
 	znodes := migrationZnodes{
 		controller: d.get(znode.ControllerPath),
 		epoch:      d.get(znode.ControllerEpochPath),
@@ -174,7 +174,7 @@ func (d *draft) checkNoKRaft(m Migration) {
 func (d *draft) checkCanRaiseEpoch(highest int32) {
 	// Check the permission now, because a failure later would leave the cluster without a controller.
 	if _, isLive := d.planner.Source.(*zkwatch.Conn); isLive {
-		grants := d.grants(znode.ControllerEpochPath)
+		grants := d.readACL(znode.ControllerEpochPath)
 		if why := d.planner.Settings.explainDenial(grants, "write"); why != "" {
 			d.refuse("kstate may write to ZooKeeper", "%s", why)
 		}
@@ -218,5 +218,5 @@ func describeLostTopicIDs(topics []string) string {
 	return fmt.Sprintf("these topics have lost their id: %s. The next controller would generate one, "+
 		"and the brokers would refuse to serve the topic. Write the old id back first, "+
 		"as topic_id in the znode below %s: kafka-topics.sh --describe shows it",
-		text.FirstOf(topics, namesShown, ", "), znode.TopicsPath)
+		text.FirstOf(topics, maxNamesShown, ", "), znode.TopicsPath)
 }

@@ -11,7 +11,7 @@ import (
 	"kstate/model/znode"
 )
 
-// These tests cover Planner.TakeBack, which rolls back a migration to KRaft. In testCluster (see
+// These tests cover Planner.RollBackMigration, which rolls back a migration to KRaft. In testCluster (see
 // cluster_test.go), broker 1 is the controller, the epoch is 7, and every znode has version 4.
 
 // migrationStarted adds the znode in which a KRaft controller records the migration's progress.
@@ -138,7 +138,7 @@ func TestRollbackPlan(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			plan, err := newPlanner(tt.tree).TakeBack(tt.migration, RollbackOptions{Clean: tt.clean})
+			plan, err := newPlanner(tt.tree).RollBackMigration(tt.migration, RollbackOptions{Clean: tt.clean})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -169,7 +169,7 @@ func TestRollbackIsRefusedIfControllersCannotBeChecked(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			plan, err := newPlanner(testCluster(tt.cluster)).TakeBack(Migration{Unverified: "no address"}, tt.options)
+			plan, err := newPlanner(testCluster(tt.cluster)).RollBackMigration(Migration{Unverified: "no address"}, tt.options)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -184,7 +184,7 @@ func TestRollbackIsRefusedIfControllersCannotBeChecked(t *testing.T) {
 func TestAcceptingLossDoesNotOverrideKnownObstacle(t *testing.T) {
 	running := Migration{Obstacle: "a KRaft controller is running", Unverified: "no address"}
 
-	plan, err := newPlanner(testCluster(kraftInCharge)).TakeBack(running, RollbackOptions{AcceptDataLoss: true})
+	plan, err := newPlanner(testCluster(kraftInCharge)).RollBackMigration(running, RollbackOptions{AcceptDataLoss: true})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -125,8 +125,8 @@ func describeDeadTargets(ids []int32) string {
 	return "it can't finish until you start " + model.NameBrokers(ids)
 }
 
-// AddProgress fills in the replication progress of each move's new replicas, if the brokers have reported it.
-func AddProgress(moves []Move, s *state.Cluster) {
+// AddCopyProgress fills in the replication progress of each move's new replicas, if the brokers have reported it.
+func AddCopyProgress(moves []Move, s *state.Cluster) {
 	diagnosis := rules.OfCluster(s)
 	for i := range moves {
 		move := &moves[i]

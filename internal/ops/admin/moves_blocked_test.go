@@ -22,12 +22,12 @@ func TestMoveToDeadBrokerIsBlocked(t *testing.T) {
 			cluster.Apply(model.Znode{Path: znode.BrokerIDPath(id), Data: znode.EncodeBroker(broker, 5, -1, 1)})
 		}
 
-		follower := &reassignmentFollower{list: []znode.PartitionReassignment{move}}
+		follower := &reassignmentFollower{targets: []znode.PartitionReassignment{move}}
 		if got := follower.Poll(cluster, time.Time{}); got.Blocked != wantBlocked {
 			t.Errorf("broker %d is down: got %+v, want blocked = %t", dead, got, wantBlocked)
 		}
 
-		verified, _ := VerifyMoves(cluster.View(), follower.list)
+		verified, _ := VerifyMoves(cluster.View(), follower.targets)
 		for _, m := range append(verified, Moves(cluster.View())...) {
 			if got := strings.Contains(m.String(), "until you start broker 3"); got != wantBlocked {
 				t.Errorf("broker %d is down: got %q, want blocked = %t", dead, m.String(), wantBlocked)

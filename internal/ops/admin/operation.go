@@ -49,12 +49,12 @@ type Operation struct {
 	abandonment atomic.Pointer[Abandonment] // set if the operator stops the change partway
 
 	// For a change with a replication throttle.
-	wroteThrottle bool    // some of the plan's throttle may have been written
-	cleanUp       CleanUp // what has become of the throttle afterwards
+	wroteThrottle bool            // some of the plan's throttle may have been written
+	cleanUp       ThrottleCleanUp // what has become of the throttle afterwards
 
 	// If the operator steps through a topic's deletion in the dashboard, the znode that requests it is only
-	// simulated at first. isUnwritten is set until Poll has seen the real one.
-	isUnwritten bool
+	// simulated at first. markerIsUnwritten is set until Poll has seen the real one.
+	markerIsUnwritten bool
 }
 
 // RunOptions configures Operation.Run.
@@ -192,10 +192,10 @@ func (c *Operation) runWithoutWriting(opt *RunOptions) (end *Progress, err error
 		}
 	}
 	if UnderWay(c.Plan()) { // an earlier command has requested the same work, which is still running
-		end, err = c.awaitEarlier(opt)
+		end, err = c.followEarlierWork(opt)
 	}
 	if !opt.DryRun {
-		c.settleThrottle(end.hasEnded())
+		c.cleanUpThrottle(end.hasEnded())
 	}
 
 	// In a dry run, err only says that the earlier work wasn't awaited, so a shortfall matters more.
@@ -216,13 +216,13 @@ func (c *Operation) sendAndFollow(opt *RunOptions) (*Progress, error) {
 	if _, err := c.send(c.admin.Ctx); err != nil {
 		return nil, c.cleanUpFailedSend(err)
 	}
-	if c.plan.hasMainAction() || c.wroteThrottle {
+	if c.plan.hasWritesOrRequest() || c.wroteThrottle {
 		opt.Wrote()
 	}
 
 	end, err := c.awaitOutcome(opt)
 	reassignmentsAreOver := end.hasEnded() || c.plan.reassignment.onlyCancels
-	c.settleThrottle(reassignmentsAreOver)
+	c.cleanUpThrottle(reassignmentsAreOver)
 	return end, err
 }
 
@@ -235,7 +235,7 @@ func (c *Operation) cleanUpFailedSend(err error) error {
 
 	// The throttle may be removed only if the reassignments have certainly not started.
 	hasNotStarted := WrittenDespite(err) == state.No
-	c.settleThrottle(hasNotStarted)
+	c.cleanUpThrottle(hasNotStarted)
 	if hasNotStarted {
 		return afterWriteError{err} // err alone would suggest that nothing was written, but the throttle was
 	}
@@ -254,7 +254,7 @@ func (c *Operation) StatusCommand() string {
 		return "kstate why controller"
 	case len(p.Topics) > 1 || hasLaterBatches:
 		return "kstate topics describe"
-	case slices.Contains(p.effects.erased, p.Topics[0]): // the topic is being deleted
+	case slices.Contains(p.effects.erasedTopics, p.Topics[0]): // the topic is being deleted
 		return "kstate why topic " + finding.QuoteTopic(p.Topics[0])
 	}
 	// The --topic flag takes a regular expression.

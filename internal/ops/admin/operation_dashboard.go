@@ -106,12 +106,12 @@ func (c *Operation) pollForDashboard(s *state.Cluster, now time.Time) Progress {
 // neverWritten is the final progress of a deletion that ended while it was still unwritten.
 var neverWritten = Progress{State: "abandoned", Result: Refused, Text: "the request was never written"}
 
-// trackDeletionMarker sets c.isUnwritten according to the deletion's marker in s. If the marker is gone,
-// c.isUnwritten keeps its value.
+// trackDeletionMarker sets c.markerIsUnwritten according to the deletion's marker in s. If the marker is gone,
+// c.markerIsUnwritten keeps its value.
 func (c *Operation) trackDeletionMarker(s *state.Cluster) {
 	for _, topic := range c.plan.Topics {
 		if marker, exists := s.Znode(znode.DeleteTopicPath(topic)); exists {
-			c.isUnwritten = znode.IsUnwritten(marker.Path, marker.Stat.Version)
+			c.markerIsUnwritten = znode.IsUnwritten(marker.Path, marker.Stat.Version)
 		}
 	}
 }
@@ -120,7 +120,7 @@ func (c *Operation) trackDeletionMarker(s *state.Cluster) {
 // ZooKeeper. It returns nil if there is no such attempt, or if it has failed.
 func (c *Operation) withdrawalProgress() *Progress {
 	withdrawal := c.abandonment.Load().progress()
-	if withdrawal == nil || !c.isUnwritten {
+	if withdrawal == nil || !c.markerIsUnwritten {
 		return withdrawal
 	}
 
@@ -134,12 +134,12 @@ func (c *Operation) withdrawalProgress() *Progress {
 // correctDeletionProgress returns the progress to show for a deletion, given what the znodes show.
 func (c *Operation) correctDeletionProgress(observed Progress) Progress {
 	// A placeholder that has vanished looks like a marker that the controller or a client has deleted.
-	if observed.Result == Refused && c.isUnwritten {
+	if observed.Result == Refused && c.markerIsUnwritten {
 		return neverWritten
 	}
 
 	// During a pause, the observed progress would blame the brokers for the delay.
-	isPaused := c.admin.Held.Load()
+	isPaused := c.admin.PausedOrSlowed.Load()
 	if observed.Result == Open && isPaused {
 		return c.pausedDeletionProgress()
 	}
@@ -152,7 +152,7 @@ func (c *Operation) correctDeletionProgress(observed Progress) Progress {
 
 // pausedDeletionProgress describes a deletion that is waiting for kstate's own controller to continue.
 func (c *Operation) pausedDeletionProgress() Progress {
-	if c.isUnwritten {
+	if c.markerIsUnwritten {
 		return Progress{State: "held", Text: "the request is not written yet"}
 	}
 	return Progress{State: "held", Text: "step or resume to go on"}

@@ -47,7 +47,7 @@ func giveImpossibleAuditPath(rig *operationRig) {
 
 func interruptDuringRecheck(rig *operationRig) {
 	// The recheck reads from a snapshot, so that the interrupt isn't noticed merely as a failed read.
-	rig.admin.Saved = testCluster().Snapshot()
+	rig.admin.SavedSnapshot = testCluster().Snapshot()
 	rig.operation.planFunc = func(p *Planner) (*Plan, error) { // the recheck plans the change again
 		rig.interrupt()
 		return p.DeleteTopic("t")

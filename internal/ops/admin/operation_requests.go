@@ -16,11 +16,11 @@ import (
 // This file prepares elections and reassignments. Their plans depend on the route, called via, by which
 // they reach the controller: a znode, a request sent to the brokers, or a call to kstate's own controller
 // (the Engine). If the route is ZooKeeper but no znode can express the change, a fallback client sends
-// a request instead (see Administrator.routed).
+// a request instead (see Administrator.withFallbackRoute).
 
 // Elect prepares a preferred or unclean election (see Planner.Elect).
 func (a *Administrator) Elect(s model.Strategy, topic string, partitions []int32) (*Operation, error) {
-	a.awaitLastBatch()
+	a.awaitRecentRequests()
 	return a.prepareRequest(func(p *Planner, via string) (*Plan, error) {
 		return p.Elect(s, topic, partitions, via)
 	})
@@ -28,7 +28,7 @@ func (a *Administrator) Elect(s model.Strategy, topic string, partitions []int32
 
 // ElectListed prepares an election for the listed partitions (see Planner.ElectListed).
 func (a *Administrator) ElectListed(s model.Strategy, list []model.TopicPartition) (*Operation, error) {
-	a.awaitLastBatch()
+	a.awaitRecentRequests()
 	return a.prepareRequest(func(p *Planner, via string) (*Plan, error) {
 		return p.ElectListed(s, list, via)
 	})
@@ -36,7 +36,7 @@ func (a *Administrator) ElectListed(s model.Strategy, list []model.TopicPartitio
 
 // MoveLeaders prepares an operation that changes partition leaders (see Planner.MoveLeaders).
 func (a *Administrator) MoveLeaders(cmd command.MoveLeaders, saveTo string) (*Operation, error) {
-	a.awaitLastBatch()
+	a.awaitRecentRequests()
 	return a.prepareRequest(func(p *Planner, via string) (*Plan, error) {
 		return p.MoveLeaders(cmd, via, saveTo)
 	})
@@ -44,7 +44,7 @@ func (a *Administrator) MoveLeaders(cmd command.MoveLeaders, saveTo string) (*Op
 
 // Restore prepares an operation that restores the replica order saved in f (see Planner.Restore).
 func (a *Administrator) Restore(f *order.File) (*Operation, error) {
-	a.awaitLastBatch()
+	a.awaitRecentRequests()
 	return a.prepareRequest(func(p *Planner, via string) (*Plan, error) {
 		return p.Restore(f, via)
 	})
@@ -79,7 +79,7 @@ func (a *Administrator) via() string {
 // prepareRequest is like Prepare, but for a plan that depends on the route. If kstate is going to send
 // requests to the brokers, the plan is refused unless they belong to the same cluster as ZooKeeper.
 func (a *Administrator) prepareRequest(makePlan routedPlanFunc) (*Operation, error) {
-	op, err := a.Prepare(a.routed(makePlan))
+	op, err := a.Prepare(a.withFallbackRoute(makePlan))
 	if err != nil {
 		return nil, err
 	}
@@ -105,7 +105,7 @@ func (a *Administrator) compareClusterIDs(p *Plan) error {
 	if err != nil {
 		return source.Unknown(err)
 	}
-	p.SameCluster(id, brokers.Via)
+	p.checkSameCluster(id, brokers.Via)
 	return nil
 }
 
@@ -120,7 +120,7 @@ func (a *Administrator) prepareReassignment(makePlan routedPlanFunc) (*Operation
 		return op, nil // each batch sends its own request
 	}
 
-	if _, ok := op.plan.Ask.(*model.AlterPartitionReassignments); ok {
+	if _, ok := op.plan.ControllerRequest.(*model.AlterPartitionReassignments); ok {
 		call := &reassignmentCall{operation: op}
 		op.callController = call.send
 		op.rejection = call.rejection
@@ -138,7 +138,7 @@ type reassignmentCall struct {
 // targets returns the entries of the request. They must come from the operation's current plan, because
 // the plan is made again after the confirmation, and may then have fewer reassignments to cancel.
 func (c *reassignmentCall) targets() []model.ReassignmentTarget {
-	return c.operation.plan.Ask.(*model.AlterPartitionReassignments).Partitions
+	return c.operation.plan.ControllerRequest.(*model.AlterPartitionReassignments).Partitions
 }
 
 // send sends the request, and returns a summary of the response.
@@ -173,10 +173,10 @@ func (c *reassignmentCall) rejection() *Progress {
 // older request znode is not worth waiting for.
 const maxRequestAge = 10 * time.Second
 
-// awaitLastBatch waits for recently written request znodes to disappear. A kstate that was killed may
+// awaitRecentRequests waits for recently written request znodes to disappear. A kstate that was killed may
 // have left one behind, which would keep the operator from rerunning the command at once. It ignores
 // errors, because the plan reports a request that is still there.
-func (a *Administrator) awaitLastBatch() {
+func (a *Administrator) awaitRecentRequests() {
 	if a.Conn == nil {
 		return
 	}
@@ -189,7 +189,7 @@ func (a *Administrator) awaitLastBatch() {
 		}
 
 		ctx, cancel := context.WithTimeout(a.Ctx, maxRequestAge-age)
-		_, _ = awaitGone(ctx, a.Conn, z.Path)
+		_, _ = awaitZnodeGone(ctx, a.Conn, z.Path)
 		cancel()
 	}
 }

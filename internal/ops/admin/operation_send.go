@@ -30,20 +30,20 @@ func (c *Operation) send(ctx context.Context) (string, error) {
 	if c.callController != nil {
 		return c.sendToController()
 	}
-	if !c.plan.hasMainAction() {
+	if !c.plan.hasWritesOrRequest() {
 		return "written", nil // the plan only changes a throttle
 	}
 
 	// AwaitWrites and Close take the write lock to wait until the outcome is in the audit log.
-	c.admin.writing.RLock()
-	defer c.admin.writing.RUnlock()
+	c.admin.writesInProgress.RLock()
+	defer c.admin.writesInProgress.RUnlock()
 	text, err := c.writeZnodes(ctx)
-	return text, unknownIfUndecided(err)
+	return text, wrapUnknownWriteError(err)
 }
 
-// unknownIfUndecided wraps err in a source.UnknownError if the write may have happened or lacks a
+// wrapUnknownWriteError wraps err in a source.UnknownError if the write may have happened or lacks a
 // permission. It returns any other error unchanged.
-func unknownIfUndecided(err error) error {
+func wrapUnknownWriteError(err error) error {
 	if e, ok := errors.AsType[*WriteError](err); ok && (e.Unknown || e.Code == model.CodeNoAuth) {
 		return source.Unknown(err)
 	}
@@ -65,7 +65,7 @@ func (c *Operation) sendThrottle(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	if !c.wroteThrottle || !p.hasMainAction() {
+	if !c.wroteThrottle || !p.hasWritesOrRequest() {
 		return nil
 	}
 	p.isLaterStep = true // a failure from here on must not claim that nothing was written
@@ -84,19 +84,19 @@ func (c *Operation) sendToController() (string, error) {
 	session := c.admin.Conn.State().SessionID
 	intent := c.plan.Plan
 	intent.Request = c.plan.auditRequest // the operator's version may omit partitions
-	if err := c.admin.Audit.Intent(&intent, session); err != nil {
+	if err := c.admin.Audit.RecordIntent(&intent, session); err != nil {
 		return "", fmt.Errorf("nothing was sent because it could not be recorded first: %w", err)
 	}
 
 	text, err := c.callController(c.admin.Ctx)
 	if err != nil {
-		if auditErr := c.admin.Audit.Outcome(c.Plan(), session, err.Error()); auditErr != nil {
+		if auditErr := c.admin.Audit.RecordOutcome(c.Plan(), session, err.Error()); auditErr != nil {
 			err = errors.Join(err, fmt.Errorf("that could not be recorded: %w", auditErr))
 		}
 		return text, unknownUnlessRejected(err)
 	}
 
-	if auditErr := c.admin.Audit.Outcome(c.Plan(), session, text); auditErr != nil {
+	if auditErr := c.admin.Audit.RecordOutcome(c.Plan(), session, text); auditErr != nil {
 		err = fmt.Errorf("the request was sent, but its outcome could not be recorded: %w", auditErr)
 		return text, afterWriteError{err}
 	}
@@ -123,11 +123,11 @@ func (c *Operation) writeZnodes(ctx context.Context) (string, error) {
 	created := c.plan.pathsToCreate()
 	mustStep, err := a.Engine.AnnounceWrite(ctx, created, c.plannedAt)
 	if err != nil {
-		return "", fmt.Errorf("%s: %w", c.plan.notWritten(), err)
+		return "", fmt.Errorf("%s: %w", c.plan.notWrittenClause(), err)
 	}
 	if mustStep {
 		// The operator will step through this topic deletion, and the controller will write the znode itself.
-		return steppedText, c.requestStepped(ctx)
+		return steppedDeletionStatus, c.requestSteppedDeletion(ctx)
 	}
 
 	err = Execute(ctx, a.Conn, c.plan, a.Audit, a.reconnectTimeout)
@@ -139,11 +139,11 @@ func (c *Operation) writeZnodes(ctx context.Context) (string, error) {
 
 // AwaitWrites blocks until all writes in progress have finished.
 func (a *Administrator) AwaitWrites() {
-	a.writing.Lock()
-	defer a.writing.Unlock()
+	a.writesInProgress.Lock()
+	defer a.writesInProgress.Unlock()
 }
 
 // recordEnd records the final result of a change in the audit log.
 func (a *Administrator) recordEnd(p *command.Plan, text string) error {
-	return a.Audit.End(p, a.Conn.State().SessionID, text)
+	return a.Audit.RecordEnd(p, a.Conn.State().SessionID, text)
 }

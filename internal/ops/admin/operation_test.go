@@ -91,7 +91,7 @@ func TestPlansAndBatchStepsBeginWithSync(t *testing.T) {
 		run := rig.newBatchRun()
 		syncsBefore := rig.syncs.Load()
 
-		step := run.newStep()
+		step := run.newStepDraft()
 
 		if err := step.failure(); err != nil {
 			t.Fatal(err)

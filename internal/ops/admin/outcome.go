@@ -12,8 +12,8 @@ import (
 
 // This file counts the replicas that a plan affects, for the one-sentence summary in Plan.Outcome.
 
-// brokersNamed is how many brokers a summary lists before it counts the rest.
-const brokersNamed = 8
+// maxBrokersNamed is how many brokers a summary lists before it counts the rest.
+const maxBrokersNamed = 8
 
 // A replicaTally counts replicas in total and per broker.
 type replicaTally struct {
@@ -37,7 +37,7 @@ func (t *replicaTally) replicas() string { return text.Plural(t.total, "replica"
 
 // brokers names the brokers that have the replicas, as in "brokers 1 and 2".
 func (t *replicaTally) brokers() string {
-	return model.NameFirstBrokers(slices.Sorted(maps.Keys(t.byBroker)), brokersNamed)
+	return model.NameFirstBrokers(slices.Sorted(maps.Keys(t.byBroker)), maxBrokersNamed)
 }
 
 // largestShare returns a remark such as " (278 of them to broker 2)" if one broker has more than twice

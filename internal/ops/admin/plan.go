@@ -13,7 +13,7 @@ import (
 // A Plan extends the command.Plan shown to the operator with the data that kstate needs to execute
 // the change and to track its progress. A plan acts in one of three ways:
 //   - it writes one ZooKeeper transaction (Writes)
-//   - it sends one request to the controller (Plan.Ask)
+//   - it sends one request to the controller (Plan.ControllerRequest)
 //   - it runs a series of such writes or requests (batches)
 //
 // A plan that starts a new term of kstate's own controller uses none of them, because that controller
@@ -23,24 +23,24 @@ type Plan struct {
 	Topics []string // the affected topics; nil means all
 
 	// How the change is made.
-	Ask          model.Request     // sent instead of Writes; may be nil
-	auditRequest []string          // the text of command.Plan.Request with every partition listed, for the audit log
-	usesFallback bool              // the request goes to brokers that kstate has found itself; see fallback_client.go
-	ACLs         map[string]string // maps each new znode to the znode whose ACL it copies
-	batches      *batches          // nil unless the plan has elections or replica reorders
-	isLaterStep  bool              // part of the change, such as a batch or a throttle, has already been written
+	ControllerRequest model.Request     // sent instead of Writes; may be nil
+	auditRequest      []string          // the text of command.Plan.Request with every partition listed, for the audit log
+	usesFallback      bool              // the request goes to brokers that kstate has found itself; see fallback_client.go
+	ACLs              map[string]string // maps each new znode to the znode whose ACL it copies
+	batches           *batches          // nil unless the plan has elections or replica reorders
+	isLaterStep       bool              // part of the change, such as a batch or a throttle, has already been written
 
 	// How its progress is tracked.
 	newFollower func() Follower // nil if there is nothing to track
 	Watch       []string        // subtrees that the Follower needs in addition to the default ones
 
 	// What it will do to the cluster.
-	effects   effects // the predicted consequences, which must still hold right before the write
-	namesLoss bool    // the command itself asks to lose data, as a deletion does; see checkLossIsNamed
+	effects         effects // the predicted consequences, which must still hold right before the write
+	lossIsRequested bool    // the command itself asks to lose data, as a deletion does; see checkLossIsNamed
 
-	// needsRequest is set if the plan was refused only because no znode can express the change. It is
+	// changeNeedingRequest is set if the plan was refused only because no znode can express the change. It is
 	// a phrase such as "an unclean election".
-	needsRequest string
+	changeNeedingRequest string
 
 	// Details that only some kinds of change need.
 	failover     failoverDetails
@@ -76,9 +76,9 @@ func (p *Plan) Follower() Follower {
 	return p.newFollower()
 }
 
-// pass records that a precondition of a finished plan holds. The operator sees what was checked, and
+// addPassedCheck records that a precondition of a finished plan holds. The operator sees what was checked, and
 // the evidence.
-func (p *Plan) pass(what, evidence string) {
+func (p *Plan) addPassedCheck(what, evidence string) {
 	p.Checks = append(p.Checks, command.PlanCheck{What: what, OK: true, Saw: evidence})
 }
 
@@ -92,7 +92,7 @@ func (p *Plan) refuseAndClear(what, reason string) {
 // clearActions leaves the plan with nothing to write, send or follow.
 func (p *Plan) clearActions() {
 	p.Writes = nil
-	p.Ask = nil
+	p.ControllerRequest = nil
 	p.batches = nil
 
 	p.ThrottleWrites = nil
@@ -104,8 +104,8 @@ func (p *Plan) clearActions() {
 	p.newFollower = nil
 }
 
-// hasMainAction reports whether a plan without batches writes or sends anything besides a throttle.
-func (p *Plan) hasMainAction() bool { return len(p.Writes) > 0 || p.Ask != nil }
+// hasWritesOrRequest reports whether a plan without batches writes or sends anything besides a throttle.
+func (p *Plan) hasWritesOrRequest() bool { return len(p.Writes) > 0 || p.ControllerRequest != nil }
 
 // maxExpectLines limits the length of Plan.Expect.
 const maxExpectLines = 1000

@@ -26,8 +26,8 @@ type Planner struct {
 	Pace     leaders.Pace  // how fast to run elections and replica reorders
 	Throttle throttle.Rate // the replication throttle for reassignments; 0 for none
 
-	// Draw, if set, replaces the random source of topic IDs and of a placement's first broker.
-	Draw func() model.Uuid
+	// NewUUID, if set, replaces the random source of topic IDs and of a placement's first broker.
+	NewUUID func() model.Uuid
 
 	canAbandon  bool            // kstate is the controller, so the operator can stop a change partway
 	progressCtx context.Context // carries the progress display for long reads; may be nil
@@ -52,10 +52,10 @@ type Source interface {
 
 // Settings holds the inputs to planning that can't be read from ZooKeeper.
 type Settings struct {
-	Broker   *config.Broker // the broker config, as far as the operator has supplied it
-	Identity bool           // the session has authenticated to ZooKeeper
-	KnownAs  []string       // the session's identities, from zkwatch.Conn.WhoAmI
-	Context  string         // the cluster's saved context name, if any
+	Broker          *config.Broker // the broker config, as far as the operator has supplied it
+	IsAuthenticated bool           // the session has authenticated to ZooKeeper
+	Identities      []string       // the session's identities, from zkwatch.Conn.WhoAmI
+	Context         string         // the cluster's saved context name, if any
 }
 
 // newDraft begins a plan with the given title, and checks that no KRaft controller has taken over
@@ -102,8 +102,8 @@ func (d *draft) readClusterID() string {
 
 // randomID returns 16 random bytes, from p.Draw if that is set.
 func (p *Planner) randomID() (id model.Uuid) {
-	if p.Draw != nil {
-		return p.Draw()
+	if p.NewUUID != nil {
+		return p.NewUUID()
 	}
 
 	random := p.random

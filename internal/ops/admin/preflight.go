@@ -34,7 +34,7 @@ func (a *Administrator) preflight(p *Plan) error {
 	if err := checkStable(p, before.cluster); err != nil {
 		return err
 	}
-	warnOfCopying(p, before.cluster)
+	warnOfCopySpeed(p, before.cluster)
 	return simulateUnknownSettings(p, before, a.simulate)
 }
 
@@ -106,7 +106,7 @@ func (p *Plan) addTrialResults(t *trial) {
 	// Some losses are possible only if a topic's deletion has begun. The plan may know that it hasn't.
 	t.diff.Dismiss(p.knowsLogsAreIntact)
 
-	p.effects.addTrial(t.diff, start, end)
+	p.effects.addSimulation(t.diff, start, end)
 	describeTrial(p, t.diff, t.start, t.end)
 	if reassigned := p.reassignment.partitions; len(reassigned) > 0 {
 		p.Outcome += " " + whatif.DescribeLeaders(start, end, reassigned)
@@ -132,7 +132,7 @@ func (p *Plan) setRisk(diff *whatif.Difference, disputed []model.TopicPartition)
 	case disputed != nil:
 		p.warnOf(lossOfService,
 			"a copy can't show what this does, because the brokers disagree with the znodes for %s. See: kstate audit",
-			text.FirstOf(disputed, namesShown, ", "))
+			text.FirstOf(disputed, maxNamesShown, ", "))
 	case p.Risk == command.Untested:
 		p.Risk = command.NoDataLoss
 	}

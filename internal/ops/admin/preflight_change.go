@@ -87,24 +87,24 @@ func (p *Plan) partitionsToSimulate() whatif.PartitionFilter {
 	return whatif.Everything
 }
 
-// afterwardsNeverIdle is the message for a trial in which the controller keeps giving itself new work:
+// neverIdleMessage is the message for a trial in which the controller keeps giving itself new work:
 //
 //	afterwards, the controller would never become idle. See: kstate audit
-const afterwardsNeverIdle = "afterwards, " + whatif.NeverIdle + ". See: kstate audit"
+const neverIdleMessage = "afterwards, " + whatif.NeverIdle + ". See: kstate audit"
 
 // refuseHarm refuses a plan that leaves the cluster without a working controller, and a reassignment
 // that takes a partition offline.
 func refuseHarm(p *Plan, diff *whatif.Difference) {
-	_, sendsReassignment := p.Ask.(*model.AlterPartitionReassignments)
+	_, sendsReassignment := p.ControllerRequest.(*model.AlterPartitionReassignments)
 	reassigns := sendsReassignment || hasOp(p, model.OpCreate, znode.ReassignPartitionsPath)
 
 	switch {
 	case diff.NoController != nil:
 		p.refuseAndClear(workingControllerCheck, "no other broker can become the controller: "+diff.NoController.Error())
 	case diff.NeverIdle:
-		p.refuseAndClear(workingControllerCheck, afterwardsNeverIdle)
+		p.refuseAndClear(workingControllerCheck, neverIdleMessage)
 	case reassigns && len(diff.Offline) > 0:
 		p.refuseAndClear("each partition keeps a leader",
-			"the only in-sync replica would be removed from "+text.FirstOf(diff.Offline, namesShown, ", "))
+			"the only in-sync replica would be removed from "+text.FirstOf(diff.Offline, maxNamesShown, ", "))
 	}
 }

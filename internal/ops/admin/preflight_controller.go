@@ -41,7 +41,7 @@ func checkNewController(ctx context.Context, p *Plan, s decodedSnapshot) error {
 	}
 
 	p.Risk = command.MayLoseData
-	shown := min(len(damage), namesShown)
+	shown := min(len(damage), maxNamesShown)
 	for _, warning := range damage[:shown] {
 		p.warnOf(lossOfRecords, "%s", warning)
 	}
@@ -110,11 +110,11 @@ func (c *successorCheck) runAfterWrites(
 // report tells the operator that the plan has passed, and warns if a failover is impossible anyway.
 func (c *successorCheck) report() {
 	if c.oldBlocker == "" {
-		c.plan.pass(workingControllerCheck, "tested on a copy of the affected topics, including a failover")
+		c.plan.addPassedCheck(workingControllerCheck, "tested on a copy of the affected topics, including a failover")
 		return
 	}
 
-	c.plan.pass("the current controller will still work", "tested on a copy")
+	c.plan.addPassedCheck("the current controller will still work", "tested on a copy")
 	c.plan.warn("with or without this change, no other broker can become the controller: startup fails on %s. See: kstate why controller",
 		c.oldBlocker)
 }

@@ -12,8 +12,8 @@ import (
 	"kstate/model/znode"
 )
 
-// namesShown is how many names or findings a warning lists before it counts the rest.
-const namesShown = 12
+// maxNamesShown is how many names or findings a warning lists before it counts the rest.
+const maxNamesShown = 12
 
 // describeTrial adds warnings and expected results to a plan that has been tested on a simulated copy
 // of the cluster. The diff says what the plan has done to that copy.
@@ -35,7 +35,7 @@ func warnOfLostRecords(p *Plan, diff *whatif.Difference) {
 		return
 	}
 
-	partitions := text.FirstOf(diff.Lost, namesShown, ", ")
+	partitions := text.FirstOf(diff.Lost, maxNamesShown, ", ")
 	ifClause := whatif.Condition(diff.Losses) // " if ...", or "" if any loss is certain
 	losesEverything := slices.ContainsFunc(diff.Losses, func(l whatif.Loss) bool { return l.All })
 	switch {
@@ -58,7 +58,7 @@ func warnOfUnknownISRs(p *Plan, partitions []model.TopicPartition) {
 	}
 	p.warnOf(lossOfRecords,
 		"records will be LOST if any of a partition's replicas was not in sync (ZooKeeper no longer shows which were): %s",
-		text.FirstOf(partitions, namesShown, ", "))
+		text.FirstOf(partitions, maxNamesShown, ", "))
 }
 
 // describeErasedTopics describes the topics whose logs the brokers will delete, whether or not the
@@ -92,7 +92,7 @@ func warnOfIgnoredController(p *Plan, replicas []whatif.RejectingReplica) {
 	}
 	p.warnOf(lossOfService,
 		"afterwards ZooKeeper will look healthy, but brokers will ignore the controller for %s. See: kstate audit",
-		text.FirstOf(slices.Compact(partitions), namesShown, ", "))
+		text.FirstOf(slices.Compact(partitions), maxNamesShown, ", "))
 }
 
 // describeNewlyOnline lists the offline partitions that will get a leader.
@@ -103,7 +103,7 @@ func describeNewlyOnline(p *Plan, partitions []model.TopicPartition, before deco
 
 	p.Expect = append(p.Expect, command.Expectation{
 		Kind: command.OnlineExpectation,
-		Text: "these partitions get a leader: " + text.FirstOf(partitions, namesShown, ", "),
+		Text: "these partitions get a leader: " + text.FirstOf(partitions, maxNamesShown, ", "),
 	})
 	if heardFromBrokers := before.snap.Brokers.Informative(); !heardFromBrokers {
 		p.Notes = append(p.Notes, "a partition will stay offline if its log directory has failed (pass --ask-brokers)")
@@ -150,7 +150,7 @@ func warnOfNewFindings(p *Plan, diff *whatif.Difference, before, after decodedSn
 
 	oldFindings := slices.DeleteFunc(rules.OfCluster(before.cluster).Findings(), isIrrelevant)
 	newFindings := slices.DeleteFunc(rules.OfCluster(after.cluster).Findings(), isIrrelevant)
-	for _, warning := range rules.DescribeNewFindings(oldFindings, newFindings, namesShown) {
+	for _, warning := range rules.DescribeNewFindings(oldFindings, newFindings, maxNamesShown) {
 		p.warnOf(lossOfService, "afterwards, %s", warning)
 	}
 }

@@ -50,8 +50,8 @@ func (a *Administrator) readTopicsOfPendingRequests() (map[string]bool, error) {
 // readWithACLs reads the znodes in extent, and their ACLs. If kstate is planning from a saved snapshot,
 // it returns all of that instead.
 func (a *Administrator) readWithACLs(extent source.Extent) (*state.Snapshot, error) {
-	if a.Saved != nil {
-		return a.Saved, nil
+	if a.SavedSnapshot != nil {
+		return a.SavedSnapshot, nil
 	}
 
 	snap, err := source.ReadSnapshot(a.Ctx, a.Conn, extent)

@@ -23,8 +23,8 @@ func (p *Plan) simulationSteps() []simulationStep {
 	switch {
 	case p.batches != nil:
 		return p.batches.simulationSteps()
-	case p.hasMainAction():
-		return []simulationStep{{writes: opsOf(p), request: p.Ask}}
+	case p.hasWritesOrRequest():
+		return []simulationStep{{writes: opsOf(p), request: p.ControllerRequest}}
 	default: // at most a replication throttle changes
 		return []simulationStep{{writes: p.throttleOps()}}
 	}

@@ -8,9 +8,9 @@ import (
 	"kstate/model/znode"
 )
 
-// warnOfCopying warns about the speed at which a reassignment's new replicas will get their data: that
+// warnOfCopySpeed warns about the speed at which a reassignment's new replicas will get their data: that
 // an existing throttle will slow them down, or that a lot of data will be copied without one.
-func warnOfCopying(p *Plan, s *state.Cluster) {
+func warnOfCopySpeed(p *Plan, s *state.Cluster) {
 	if p.throttle.rate != 0 {
 		return // the plan sets a throttle of its own, and describes that
 	}

@@ -80,8 +80,8 @@ func (p *Plan) copyForTrial() *Plan {
 // the same plan after a trial in which the assumption was false, and must not be used afterwards. The assumption
 // matters if that plan has a different risk, or loses records in more partitions.
 func (p *Plan) addAssumption(a state.Assumption, ifWrong *Plan) {
-	lostAnyway := setOf(p.effects.lost)
-	alsoLost := slices.DeleteFunc(ifWrong.effects.lost, func(tp model.TopicPartition) bool { return lostAnyway[tp] })
+	lostAnyway := setOf(p.effects.lostPartitions)
+	alsoLost := slices.DeleteFunc(ifWrong.effects.lostPartitions, func(tp model.TopicPartition) bool { return lostAnyway[tp] })
 	if len(alsoLost) == 0 && ifWrong.Risk == p.Risk {
 		return
 	}
@@ -95,8 +95,8 @@ func (p *Plan) addAssumption(a state.Assumption, ifWrong *Plan) {
 	}
 
 	if len(alsoLost) > 0 {
-		p.effects.atRisk = append(p.effects.atRisk, alsoLost...)
+		p.effects.atRiskPartitions = append(p.effects.atRiskPartitions, alsoLost...)
 		p.warnOf(lossOfRecords, "unless %s is %s, records will be LOST from %s",
-			a.Setting, a.Value, text.FirstOf(alsoLost, namesShown, ", "))
+			a.Setting, a.Value, text.FirstOf(alsoLost, maxNamesShown, ", "))
 	}
 }

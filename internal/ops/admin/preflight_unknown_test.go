@@ -139,15 +139,15 @@ func TestAssumptionIsAddedIfBeingWrongDoesMoreHarm(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			plan := &Plan{Plan: command.Plan{Risk: tt.riskIfRight}}
-			ifWrong := &Plan{Plan: command.Plan{Risk: command.MayLoseData}, effects: effects{lost: tt.lostIfWrong}}
+			ifWrong := &Plan{Plan: command.Plan{Risk: command.MayLoseData}, effects: effects{lostPartitions: tt.lostIfWrong}}
 
 			plan.addAssumption(assumption, ifWrong)
 
 			if assumes := plan.Assumed != nil; assumes != tt.wantAssumption {
 				t.Errorf("got the assumptions %q, want some: %t", plan.Assumed, tt.wantAssumption)
 			}
-			if !slices.Equal(plan.effects.atRisk, tt.wantAtRisk) {
-				t.Errorf("got %v at risk, want %v", plan.effects.atRisk, tt.wantAtRisk)
+			if !slices.Equal(plan.effects.atRiskPartitions, tt.wantAtRisk) {
+				t.Errorf("got %v at risk, want %v", plan.effects.atRiskPartitions, tt.wantAtRisk)
 			}
 			if len(plan.Warnings) != tt.wantWarnings {
 				t.Errorf("got the warnings %q, want %d", plan.WarningTexts(), tt.wantWarnings)

@@ -89,7 +89,7 @@ func TestPreflightStopsAtFirstRefusal(t *testing.T) {
 	futureEpoch := znodes{stateOfT0: `{"controller_epoch":9,"leader":2,"version":1,"leader_epoch":3,"isr":[1,2]}`}
 	uncheckedRequest := func(*Planner) (*Plan, error) {
 		targets := []model.ReassignmentTarget{{TopicPartition: model.TP("t", 0), Target: []int32{2, 3}}}
-		return &Plan{Ask: &model.AlterPartitionReassignments{Partitions: targets}, effects: newEffects()}, nil
+		return &Plan{ControllerRequest: &model.AlterPartitionReassignments{Partitions: targets}, effects: newEffects()}, nil
 	}
 	tests := []struct {
 		name   string
@@ -152,7 +152,7 @@ func TestRefuseHarm(t *testing.T) {
 	}{
 		{"no controller is left", &Plan{}, whatif.Difference{NoController: errors.New("it fails")}, true},
 		{"reassignment by znode takes a partition offline", planThatCreates(znode.ReassignPartitionsPath), t0Offline, true},
-		{"reassignment by request takes a partition offline", &Plan{Ask: &model.AlterPartitionReassignments{}}, t0Offline, true},
+		{"reassignment by request takes a partition offline", &Plan{ControllerRequest: &model.AlterPartitionReassignments{}}, t0Offline, true},
 		{"deletion takes a partition offline", planThatCreates(znode.DeleteTopicPath("t")), t0Offline, false},
 	}
 	for _, tt := range tests {

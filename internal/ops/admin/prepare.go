@@ -66,7 +66,7 @@ func (c *Operation) recheck() error {
 	}
 
 	confirmed := c.plan
-	expected := excuseEndedMoves(confirmed, fresh)
+	expected := withoutEndedMoves(confirmed, fresh)
 	if difference := whatChanged(expected, fresh); difference != "" {
 		return fmt.Errorf("nothing was written because the cluster has changed since the plan: %s. Try again to see the new plan",
 			difference)
@@ -109,7 +109,7 @@ func (c *Operation) tryPlan() (*Plan, error) {
 		err = c.admin.checkAndSimulate(plan)
 	}
 	if err == nil {
-		plan.rankWarnings()
+		plan.sortWarnings()
 		return plan, nil
 	}
 
@@ -128,7 +128,7 @@ func (c *Operation) tryPlan() (*Plan, error) {
 // checkAndSimulate runs the checks that all kinds of plan share, and then the preflight, which tests the
 // plan on a simulated copy of the cluster. Each of them may add warnings to the plan or refuse it.
 func (a *Administrator) checkAndSimulate(plan *Plan) error {
-	if err := a.checkEngine(plan); err != nil {
+	if err := a.checkEngineUrgentWork(plan); err != nil {
 		return err
 	}
 
@@ -158,12 +158,12 @@ func (c *Operation) resetPlanner() error {
 	if err := c.loadBrokerResponses(); err != nil {
 		return err
 	}
-	return catchUp(a.Ctx, a.Conn)
+	return syncZooKeeper(a.Ctx, a.Conn)
 }
 
-// catchUp makes the next reads current, even if conn's ZooKeeper server lags behind. For a saved
+// syncZooKeeper makes the next reads current, even if conn's ZooKeeper server lags behind. For a saved
 // cluster, conn is nil and there is nothing to do.
-func catchUp(ctx context.Context, conn *zkwatch.Conn) error {
+func syncZooKeeper(ctx context.Context, conn *zkwatch.Conn) error {
 	if conn == nil {
 		return nil
 	}
@@ -187,9 +187,9 @@ const (
 // CountStages starts a progress indicator that shows which stage of planning is running. The caller
 // must end the returned task to stop it.
 func (a *Administrator) CountStages() *progress.Task {
-	a.stages = progress.Begin(a.Ctx, "planning and testing on a copy", progress.Stages)
+	a.planningProgress = progress.Begin(a.Ctx, "planning and testing on a copy", progress.Stages)
 	a.reportStage(planStarted)
-	return a.stages
+	return a.planningProgress
 }
 
-func (a *Administrator) reportStage(stage int) { a.stages.Set(stage, planChecked) }
+func (a *Administrator) reportStage(stage int) { a.planningProgress.Set(stage, planChecked) }

@@ -15,14 +15,14 @@ import (
 
 // A queryResult is what one round of queries has shown.
 type queryResult struct {
-	queried         *state.Cluster  // the cluster with the brokers' responses; nil if there are none
-	queriedSnapshot *state.Snapshot // the snapshot from which queried was decoded
-	doubtfulOutages []string        // the topics that may be half deleted; set even if no broker responds
-	queryFailure    probe.Failure   // why some responses are missing
+	queried          *state.Cluster  // the cluster with the brokers' responses; nil if there are none
+	queriedSnapshot  *state.Snapshot // the snapshot from which queried was decoded
+	maybeHalfDeleted []string        // the topics that may be half deleted; set even if no broker responds
+	queryFailure     probe.Failure   // why some responses are missing
 }
 
-// isNarrow reports whether the responses cover only some of the topics.
-func (r queryResult) isNarrow() bool { return r.queried != nil && len(r.queriedSnapshot.Unread) > 0 }
+// omitsTopics reports whether the responses cover only some of the topics.
+func (r queryResult) omitsTopics() bool { return r.queried != nil && len(r.queriedSnapshot.Unread) > 0 }
 
 // mayHaveLastCopies reports whether an unfinished deletion may have left some replica with the last copy
 // of a partition's records.
@@ -47,8 +47,8 @@ func (s *SharedRound) isUsable() bool {
 	return s != nil && !s.endedAt.IsZero() && time.Since(s.endedAt) < s.MaxAge
 }
 
-// offer keeps result for later plans, if it is safe to share. It does nothing if s is nil.
-func (s *SharedRound) offer(result queryResult) {
+// saveIfShareable keeps result for later plans, if it is safe to share. It does nothing if s is nil.
+func (s *SharedRound) saveIfShareable(result queryResult) {
 	if s == nil {
 		return
 	}
@@ -75,7 +75,7 @@ func (c *Operation) loadBrokerResponses() error {
 	if err := a.queryBrokersAbout(c.queryExtent); err != nil {
 		return err
 	}
-	c.sharedRound.offer(a.Planner.queryResult)
+	c.sharedRound.saveIfShareable(a.Planner.queryResult)
 	return nil
 }
 
@@ -85,8 +85,8 @@ func (a *Administrator) queryBrokersAbout(extent source.Extent) error {
 	var result queryResult
 	var err error
 	switch {
-	case a.Saved != nil:
-		result = a.responsesIn(a.Saved)
+	case a.SavedSnapshot != nil:
+		result = a.responsesIn(a.SavedSnapshot)
 	case a.canQueryBrokers():
 		result, err = a.queryLiveBrokers(extent)
 	}
@@ -102,7 +102,7 @@ func (a *Administrator) canQueryBrokers() bool {
 // queryLiveBrokers reads the znodes in extent, and then queries the brokers about them. It returns
 // probe.ErrNeedsAllTopics if the topics in extent aren't enough.
 func (a *Administrator) queryLiveBrokers(extent source.Extent) (queryResult, error) {
-	if err := catchUp(a.Ctx, a.Conn); err != nil {
+	if err := syncZooKeeper(a.Ctx, a.Conn); err != nil {
 		return queryResult{}, err
 	}
 	znodes, err := source.ReadSnapshot(a.Ctx, a.Conn, extent.ForQueries())
@@ -121,7 +121,7 @@ func (a *Administrator) queryLiveBrokers(extent source.Extent) (queryResult, err
 	}
 
 	// Without responses, the plan relies on the znodes alone. Only an interruption is an error.
-	result := queryResult{doubtfulOutages: state.DoubtfulOutages(znodes, cluster)}
+	result := queryResult{maybeHalfDeleted: state.DoubtfulOutages(znodes, cluster)}
 	if err != nil {
 		result.queryFailure = probe.FailureOf(responses, err)
 	}
@@ -136,8 +136,8 @@ func (a *Administrator) responsesIn(snap *state.Snapshot) queryResult {
 
 	cluster := state.Decode(a.Ctx, snap)
 	result := queryResult{
-		queryFailure:    probe.FailureOf(snap.Brokers, nil),
-		doubtfulOutages: state.DoubtfulOutages(snap, cluster),
+		queryFailure:     probe.FailureOf(snap.Brokers, nil),
+		maybeHalfDeleted: state.DoubtfulOutages(snap, cluster),
 	}
 	if snap.Brokers.Fruitless() { // the queries have shown nothing at all
 		return result
@@ -160,7 +160,7 @@ func (a *Administrator) useResponses(result queryResult) {
 	p.Settings.Broker = result.queriedSnapshot.Config.Settings
 
 	// Finding a topic's consumer groups takes further queries, so it needs live brokers that respond.
-	isLive := a.Saved == nil
+	isLive := a.SavedSnapshot == nil
 	allQueriesFailed := result.queryFailure.Total
 	if isLive && !allQueriesFailed {
 		p.findReaders = func(topic string) probe.Readers { return a.Probe.Readers(a.Ctx, result.queried, topic) }

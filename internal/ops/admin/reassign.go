@@ -92,7 +92,7 @@ func (d *draft) checkReassignment(moves []znode.PartitionReassignment, topics []
 
 	requested := d.requestedMoves()
 	if running := alreadyRunning(moves, assignments, requested); running != nil {
-		d.awaitMoves(running)
+		d.followRunningMoves(running)
 		return nil
 	}
 
@@ -132,7 +132,7 @@ func (d *draft) planMoves(
 	}
 
 	if len(mustBeLive) > 0 {
-		d.checkLive(mustBeLive, d.brokers())
+		d.checkBrokersAreUp(mustBeLive, d.brokers())
 	}
 	return unchanged
 }
@@ -200,7 +200,7 @@ func (d *draft) planReassignmentZnode(moves []znode.PartitionReassignment, topic
 		adviceIfTooLarge = "pass --bootstrap-server so that kstate asks the controller instead, " +
 			"or split the change, for example with --topic"
 	}
-	d.checkSize(adviceIfTooLarge)
+	d.checkTransactionSize(adviceIfTooLarge)
 	d.checkSpace()
 
 	d.plan.Outcome = d.moves.tally.String()
@@ -222,6 +222,6 @@ func (p *Plan) followMoves(description string, moves []znode.PartitionReassignme
 		p.Watch = append(p.Watch, znode.TopicPath(topic))
 	}
 	p.newFollower = func() Follower {
-		return &reassignmentFollower{list: moves, expected: p.effects.partitions, cancels: p.reassignment.onlyCancels}
+		return &reassignmentFollower{targets: moves, expected: p.effects.partitions, isCancellation: p.reassignment.onlyCancels}
 	}
 }

@@ -47,7 +47,7 @@ func (p *Planner) CancelReassignments(topic, via string) (*Plan, error) {
 		return nil, err
 	}
 	plan.reassignment.cancelsAllRunning = true
-	plan.setShortfall(skipped)
+	plan.reportSkipped(skipped)
 	return plan, nil
 }
 
@@ -107,13 +107,13 @@ func (d *draft) planNoCancellations(topic string, skipped []string) {
 	}
 }
 
-// excuseEndedMoves returns the confirmed plan without the reassignments that have ended since, for comparison
+// withoutEndedMoves returns the confirmed plan without the reassignments that have ended since, for comparison
 // with the fresh plan that is made just before sending. It also makes the fresh plan report them as skipped.
 // While many reassignments run, some end during any confirmation, and that must not keep the operator from
 // cancelling the rest.
 //
 // It returns confirmed itself if that is another kind of plan, or if a new reassignment has started.
-func excuseEndedMoves(confirmed, fresh *Plan) *Plan {
+func withoutEndedMoves(confirmed, fresh *Plan) *Plan {
 	if !confirmed.reassignment.cancelsAllRunning {
 		return confirmed
 	}
@@ -142,6 +142,6 @@ func excuseEndedMoves(confirmed, fresh *Plan) *Plan {
 
 	skipped := fmt.Sprintf("%s, because the reassignment ended before it could be cancelled",
 		text.FirstOf(ended, maxListed, ", "))
-	fresh.setShortfall([]string{skipped})
+	fresh.reportSkipped([]string{skipped})
 	return &remaining
 }

@@ -24,7 +24,7 @@ func planCancelRunning(topic string) PlanFunc {
 // cancelledBy returns the partitions whose reassignments a plan cancels.
 func cancelledBy(plan *Plan) string {
 	var partitions []model.TopicPartition
-	if request, ok := plan.Ask.(*model.AlterPartitionReassignments); ok {
+	if request, ok := plan.ControllerRequest.(*model.AlterPartitionReassignments); ok {
 		for _, target := range request.Partitions {
 			if target.Cancel {
 				partitions = append(partitions, target.TopicPartition)
@@ -72,8 +72,8 @@ func TestRecheckCancelsOnlyConfirmedReassignments(t *testing.T) {
 			t.Fatal(err)
 		}
 
-		admin.Saved = testCluster(atConfirmation...).Snapshot()
-		admin.Planner.Source = OfSnapshot(admin.Saved)
+		admin.SavedSnapshot = testCluster(atConfirmation...).Snapshot()
+		admin.Planner.Source = NewSnapshotSource(admin.SavedSnapshot)
 		err = operation.recheck()
 		return operation.plan, err
 	}

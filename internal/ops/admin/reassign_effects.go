@@ -42,7 +42,7 @@ func (d *draft) expectMove(tp model.TopicPartition, current model.ReplicaAssignm
 
 	if d.promotesFirstReplica(tp, target) {
 		const adviceIfRefused = "Put another broker first"
-		d.checkPreferred(tp, target, adviceIfRefused)
+		d.checkPreferredLeader(tp, target, adviceIfRefused)
 	}
 }
 

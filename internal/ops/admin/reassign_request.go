@@ -89,7 +89,7 @@ func (d *draft) planRequestThatStarts(request reassignmentRequest) {
 		// Nothing will be sent, so discard the effects that the entries have added.
 		d.plan.Expect = nil
 		d.plan.reassignment.copies = nil
-		d.awaitMoves(running)
+		d.followRunningMoves(running)
 		return
 	}
 
@@ -195,7 +195,7 @@ func (d *draft) planReassignmentEntry(
 	// decides which replica an unclean election picks.
 	isReorder := !current.IsBeingReassigned() && leaders.SameReplicas(replicas, current.Replicas)
 	if !isReorder {
-		d.checkLive([][]int32{replicas}, d.brokers())
+		d.checkBrokersAreUp([][]int32{replicas}, d.brokers())
 	}
 	return replicas, true
 }
@@ -214,7 +214,7 @@ func (d *draft) checkCancellable(tp model.TopicPartition, assignment *znode.Topi
 
 	if d.requestedMoves()[tp] != nil {
 		// The reassignment is in /admin/reassign_partitions, but the controller hasn't started it.
-		d.refuseQueued([]model.TopicPartition{tp})
+		d.refuseQueuedMoves([]model.TopicPartition{tp})
 	} else {
 		d.refuse("a reassignment is running", "%s is not being reassigned: it stays on %s", tp, model.JoinIDs(current.Replicas))
 	}

@@ -48,11 +48,11 @@ func (d *draft) warnOfAutoCreation() {
 		d.addRoutineNote("auto.create.topics.enable is false (from %s), "+
 			"so producers and consumers won't recreate the topic", value.Source)
 	case responses.Asked() || allQueriesFailed:
-		d.warnOfUnknown(sideEffect, setting, "the brokers did not report whether auto.create.topics.enable is on. "+
+		d.warnOfUnknownSetting(sideEffect, setting, "the brokers did not report whether auto.create.topics.enable is on. "+
 			"If it is (the default), any producer or consumer still using the topic will recreate it. "+
 			"Pass --properties to find out")
 	default:
-		d.warnOfUnknown(sideEffect, setting, "ZooKeeper does not show auto.create.topics.enable. "+
+		d.warnOfUnknownSetting(sideEffect, setting, "ZooKeeper does not show auto.create.topics.enable. "+
 			"If it is on (the default), any producer or consumer still using the topic will recreate it. "+
 			"Pass --ask-brokers or --properties to find out")
 	}
@@ -103,5 +103,5 @@ func (d *draft) whyReadersAreUnknown() string {
 
 // nameGroups lists the first few groups. Clients choose the names, so they may be unprintable.
 func nameGroups(groups []string) string {
-	return text.Printable(text.FirstOf(groups, namesShown, ", "))
+	return text.Printable(text.FirstOf(groups, maxNamesShown, ", "))
 }

@@ -94,7 +94,7 @@ func (d *draft) chooseMoves(goal placement.Goal) *Repair {
 // planRepair plans a repair's moves like any other reassignment. It returns a new plan, which takes only its title
 // from the draft.
 func (d *draft) planRepair(repair *Repair, skipReasons []string, via string) (*Plan, error) {
-	if via == viaTool && !repair.ToolAsksBrokers() {
+	if via == viaTool && !repair.ToolUsesBootstrapServer() {
 		via = viaZooKeeper // kafka-reassign-partitions.sh will write the znode
 	}
 	plan, err := d.planner.reassignVia(repair.Moves, via)
@@ -103,7 +103,7 @@ func (d *draft) planRepair(repair *Repair, skipReasons []string, via string) (*P
 	}
 
 	plan.What = d.plan.What
-	plan.setShortfall(skipReasons)
+	plan.reportSkipped(skipReasons)
 	plan.attachRepair(repair)
 	return plan, nil
 }
@@ -123,7 +123,7 @@ func (p *Plan) attachRepair(repair *Repair) {
 	waitsForMoves := p.newFollower != nil
 	if waitsForMoves && len(repair.Running) > 0 {
 		p.Outcome += fmt.Sprintf(" It will also wait for %s.", text.Plural(len(repair.Running), "running reassignment"))
-		p.Notes = append(p.Notes, stillMoving(repair.Running))
+		p.Notes = append(p.Notes, describeRunningMoves(repair.Running))
 		p.followMoves(p.Follow, allMoves)
 	}
 
@@ -156,8 +156,8 @@ func (d *draft) planRepairWithoutMoves(repair *Repair, goal placement.Goal, skip
 
 	switch {
 	case len(repair.Running) > 0:
-		d.awaitMoves(repair.Running)
-		d.plan.setShortfall(skipReasons)
+		d.followRunningMoves(repair.Running)
+		d.plan.reportSkipped(skipReasons)
 	case len(skipReasons) > 0:
 		const checkName = "the partitions can be reassigned"
 		d.refuse(checkName, "%s", strings.Join(skipReasons, "; "))

@@ -60,9 +60,9 @@ func whyNothingToRepair(v *model.View, goal placement.Goal) string {
 	return fmt.Sprintf("there are no replicas left to move off %s", model.NameBrokers(goal.Replace))
 }
 
-// setShortfall warns of each reason why the plan skips some partitions. It also adds the reasons to the plan's
+// reportSkipped warns of each reason why the plan skips some partitions. It also adds the reasons to the plan's
 // shortfall, which is the message with which the command ends as only partly done.
-func (p *Plan) setShortfall(reasons []string) {
+func (p *Plan) reportSkipped(reasons []string) {
 	for _, reason := range reasons {
 		p.warn("skipped: %s", reason)
 		if p.reassignment.shortfall == "" {

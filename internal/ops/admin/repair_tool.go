@@ -52,14 +52,14 @@ func (p *Planner) repairByKstateOrTool(goal placement.Goal, via string) (plan *P
 	}
 
 	// If the moves only need a request to the brokers instead of a znode, kstate can send that when the time comes.
-	kstateCanRequest := plan.needsRequest != ""
+	kstateCanRequest := plan.changeNeedingRequest != ""
 	plan, err = p.Repair(goal, viaTool)
 	return plan, !kstateCanRequest, err
 }
 
-// ToolAsksBrokers reports whether kafka-reassign-partitions should be run with --bootstrap-server.
+// ToolUsesBootstrapServer reports whether kafka-reassign-partitions should be run with --bootstrap-server.
 // The tool can work without ZooKeeper as of Kafka 2.6, and requires --bootstrap-server as of 3.0.
-func (r *Repair) ToolAsksBrokers() bool {
+func (r *Repair) ToolUsesBootstrapServer() bool {
 	releases := r.Cluster.Releases() // the range of releases that the cluster may run
 	surelySupportsFlag := releases.Has(model.IBP_2_6_IV0)
 	mayRequireFlag := !releases.Lacks(model.IBP_3_0_IV0)
@@ -71,7 +71,7 @@ func (r *Repair) ToolAsksBrokers() bool {
 // reassignment, and it times out if one of them is down.
 // Kafka: ReassignPartitionsCommand.calculateProposedMoveMap, modifyInterBrokerThrottle.
 func (r *Repair) ToolCanThrottle() bool {
-	if !r.ToolAsksBrokers() {
+	if !r.ToolUsesBootstrapServer() {
 		return true
 	}
 

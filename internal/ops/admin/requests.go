@@ -21,12 +21,12 @@ import (
 const viaZooKeeper = ""
 
 // addRequest describes a request in the plan, with a title and one line for each partition. A plan that runs in
-// batches may describe several requests, but only the first is stored in Plan.Ask.
+// batches may describe several requests, but only the first is stored in Plan.ControllerRequest.
 func (d *draft) addRequest(title, via string, lines []string, request model.Request) {
 	p := d.plan
 	var heading []string
-	if isFirst := p.Ask == nil; isFirst {
-		p.Ask = request
+	if isFirst := p.ControllerRequest == nil; isFirst {
+		p.ControllerRequest = request
 		heading = []string{title, "via " + via}
 	} else {
 		heading = []string{"then " + title}
@@ -93,13 +93,13 @@ func (d *draft) controllerReleases() model.ReleaseRange {
 	return model.ReleaseRange{Oldest: response.Oldest, Newest: response.Newest}
 }
 
-// SameCluster refuses p unless ZooKeeper has the cluster ID that the brokers at address via have reported.
-func (p *Plan) SameCluster(reportedID, via string) {
+// checkSameCluster refuses p unless ZooKeeper has the cluster ID that the brokers at address via have reported.
+func (p *Plan) checkSameCluster(reportedID, via string) {
 	const checkName = "the brokers belong to this cluster"
 	if reportedID != p.ClusterID {
 		p.refuseAndClear(checkName, fmt.Sprintf(
 			"%s belongs to cluster %s, but ZooKeeper belongs to %s; check the addresses", via, reportedID, p.ClusterID))
 		return
 	}
-	p.pass(checkName, fmt.Sprintf("%s belongs to cluster %s", via, reportedID))
+	p.addPassedCheck(checkName, fmt.Sprintf("%s belongs to cluster %s", via, reportedID))
 }

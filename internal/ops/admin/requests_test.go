@@ -87,12 +87,12 @@ func TestRequestIsRefusedIfControllerPredatesKafka24(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			on23 := mustPlan(t, newPlannerWithControllerOn(tt.tree, model.IBP_2_3_IV1), tt.change)
 			checkContains(t, "refusal on Kafka 2.3", on23.Refused(), tt.wantAdvice)
-			if on23.Ask != nil || len(on23.Writes) > 0 {
-				t.Errorf("on Kafka 2.3: got the request %v and the writes %q, want neither", on23.Ask, writesOf(on23))
+			if on23.ControllerRequest != nil || len(on23.Writes) > 0 {
+				t.Errorf("on Kafka 2.3: got the request %v and the writes %q, want neither", on23.ControllerRequest, writesOf(on23))
 			}
 
 			on24 := mustPlanAccepted(t, newPlannerWithControllerOn(tt.tree, model.IBP_2_4_IV1), tt.change)
-			if on24.Ask == nil {
+			if on24.ControllerRequest == nil {
 				t.Error("on Kafka 2.4: got no request, want one")
 			}
 		})

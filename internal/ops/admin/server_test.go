@@ -66,7 +66,7 @@ func startServer(t *testing.T, tree *state.File) *testServer {
 	}
 	t.Cleanup(func() { s.audit.Close() })
 
-	s.planner = &Planner{Source: s.conn, Name: "a server", Draw: fixedTopicID}
+	s.planner = &Planner{Source: s.conn, Name: "a server", NewUUID: fixedTopicID}
 	return s
 }
 

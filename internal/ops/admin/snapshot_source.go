@@ -13,8 +13,8 @@ import (
 // A SnapshotSource is a Source that reads from a snapshot.
 type SnapshotSource struct{ snap *state.Snapshot }
 
-// OfSnapshot returns a Source that reads from snap.
-func OfSnapshot(snap *state.Snapshot) SnapshotSource { return SnapshotSource{snap} }
+// NewSnapshotSource returns a Source that reads from snap.
+func NewSnapshotSource(snap *state.Snapshot) SnapshotSource { return SnapshotSource{snap} }
 
 // Do serves reads from the snapshot and rejects writes.
 func (s SnapshotSource) Do(c *model.Call) model.Result {

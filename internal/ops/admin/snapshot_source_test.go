@@ -15,7 +15,7 @@ func TestSnapshotSourceKeepsPzxid(t *testing.T) {
 	snap := state.NewSnapshot("")
 	snap.Znodes.ApplyWatched(&model.Znode{Path: znode.BrokerIDsPath, Stat: model.Stat{Pzxid: pzxid}}, false)
 
-	read, err := model.ReadZnodes(OfSnapshot(snap).Do, "read the brokers", znode.BrokerIDsPath)
+	read, err := model.ReadZnodes(NewSnapshotSource(snap).Do, "read the brokers", znode.BrokerIDsPath)
 	if err != nil {
 		t.Fatal(err)
 	}

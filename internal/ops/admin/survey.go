@@ -121,9 +121,9 @@ func (d *draft) startProgress(unit progress.Unit, total int) *progress.Task {
 	if d.planner.progressCtx == nil {
 		return nil
 	}
-	d.reading = progress.Begin(d.planner.progressCtx, "reading the cluster", unit)
-	d.reading.Set(0, total)
-	return d.reading
+	d.readProgress = progress.Begin(d.planner.progressCtx, "reading the cluster", unit)
+	d.readProgress.Set(0, total)
+	return d.readProgress
 }
 
 // unparsableTopics returns the topics of the last survey whose znode is invalid. They may have

@@ -62,7 +62,7 @@ func (d *draft) planTakeover(e Engine) {
 		d.refuse(checkName, "%v", refusal)
 		return
 	}
-	d.warnOfBrokers()
+	d.warnOfUnhealthyBrokers()
 
 	p.Request = describeTakeoverWrites(e.ID(), controller)
 	p.auditRequest = p.Request

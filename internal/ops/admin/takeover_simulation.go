@@ -32,7 +32,7 @@ func (a *Administrator) simulateTakeover(p *Plan, whole decodedSnapshot) (*trial
 	}
 	diff := simulation.Since(before.cluster)
 	if diff.NeverIdle { // the controller keeps giving itself new work
-		p.warnOf(lossOfService, afterwardsNeverIdle)
+		p.warnOf(lossOfService, neverIdleMessage)
 	}
 
 	// The final snapshot lacks the logs that the simulated brokers have deleted. It keeps the ACL of the old

@@ -16,12 +16,12 @@ import (
 
 // throttleDetails describes what a plan does to throttles.
 type throttleDetails struct {
-	rate     throttle.Rate // 0 unless the plan sets a throttle
-	edits    []throttle.Edit
-	steps    []*Plan        // the transactions that make the edits, before anything else is written or sent
-	cluster  *state.Cluster // what the edits were planned from
-	isDenied bool           // ZooKeeper's ACLs don't let kstate make the edits
-	replaced []string       // the old rates that the edits overwrite, such as "10 MB/s on broker 1"
+	rate          throttle.Rate // 0 unless the plan sets a throttle
+	edits         []throttle.Edit
+	steps         []*Plan        // the transactions that make the edits, before anything else is written or sent
+	cluster       *state.Cluster // what the edits were planned from
+	isDenied      bool           // ZooKeeper's ACLs don't let kstate make the edits
+	replacedRates []string       // the old rates that the edits overwrite, such as "10 MB/s on broker 1"
 
 	cleansUp        bool     // the plan promises to remove the throttle of its partitions once they have moved
 	throttledTopics []string // the topics that stay throttled unless kstate does so
@@ -83,7 +83,7 @@ func (d *draft) planRate(moves throttle.Moves, rate throttle.Rate) {
 	configs, edits := d.rateEdits(moves, rate)
 	d.plan.throttle.rate = rate
 	d.planEdits(configs, edits)
-	d.warnOfReplaced(configs, moves, rate)
+	d.warnOfOverwrittenThrottle(configs, moves, rate)
 	d.warnOfLowRate(moves, rate)
 }
 
@@ -99,8 +99,8 @@ func (d *draft) rateEdits(moves throttle.Moves, rate throttle.Rate) (*configZnod
 // changedThrottle compares the plan that the operator confirmed with a fresh one, made right before the write. It
 // describes how their throttles differ, or returns "" if the confirmation still holds.
 func changedThrottle(confirmed, fresh *Plan) string {
-	for _, oldRate := range fresh.throttle.replaced {
-		if !slices.Contains(confirmed.throttle.replaced, oldRate) {
+	for _, oldRate := range fresh.throttle.replacedRates {
+		if !slices.Contains(confirmed.throttle.replacedRates, oldRate) {
 			return "the throttle would now overwrite " + oldRate
 		}
 	}

@@ -14,15 +14,15 @@ import (
 // The plan only announces this clean-up. Its writes are planned when the time comes, because the configs may change
 // meanwhile. If it fails, that never undoes or blocks the reassignment or the cancellation.
 
-// A CleanUp says what has become of the throttle of an operation's reassignments.
-type CleanUp struct {
-	Removed string   // describes what kstate has removed; empty if nothing
-	Err     error    // why it could not remove more
-	Left    []string // the topics that are still throttled, and will need the operator once their moves have ended
+// A ThrottleCleanUp says what has become of the throttle of an operation's reassignments.
+type ThrottleCleanUp struct {
+	Removed         string   // describes what kstate has removed; empty if nothing
+	Err             error    // why it could not remove more
+	ThrottledTopics []string // the topics that are still throttled, and will need the operator once their moves have ended
 }
 
-// CleanUp returns what has become of the throttle. It is complete once Run has returned.
-func (c *Operation) CleanUp() CleanUp { return c.cleanUp }
+// ThrottleCleanUp returns what has become of the throttle. It is complete once Run has returned.
+func (c *Operation) ThrottleCleanUp() ThrottleCleanUp { return c.cleanUp }
 
 // planCleanUp announces that kstate will remove the throttle of the plan's partitions from the given topics.
 func (d *draft) planCleanUp(topics []string) {
@@ -63,25 +63,25 @@ func (d *draft) throttledTopicsOf(partitions []model.TopicPartition) (topics []s
 	return topics
 }
 
-// settleThrottle runs at the end of the operation. It removes the throttle if the reassignments have ended and the
+// cleanUpThrottle runs at the end of the operation. It removes the throttle if the reassignments have ended and the
 // plan has announced that. In any case, it records in c.cleanUp which topics are still throttled.
-func (c *Operation) settleThrottle(movesHaveEnded bool) {
+func (c *Operation) cleanUpThrottle(movesHaveEnded bool) {
 	p := c.plan
 	isInterrupted := c.admin.Ctx.Err() != nil
 	switch {
 	case !movesHaveEnded || isInterrupted:
-		c.cleanUp.Left = p.throttle.throttledTopics
+		c.cleanUp.ThrottledTopics = p.throttle.throttledTopics
 	case p.throttle.cleansUp:
 		c.cleanUp = c.removeThrottle()
 	default:
 		// Read the configs again, because somebody may have set a throttle since the plan was made.
 		d := &draft{planner: c.admin.Planner, plan: p}
-		c.cleanUp.Left = d.throttledTopicsOf(p.reassignment.partitions)
+		c.cleanUp.ThrottledTopics = d.throttledTopicsOf(p.reassignment.partitions)
 	}
 }
 
 // removeThrottle removes the throttle of the operation's partitions, except for any that are being reassigned.
-func (c *Operation) removeThrottle() CleanUp {
+func (c *Operation) removeThrottle() ThrottleCleanUp {
 	const maxAttempts = 3 // another command may be cleaning up at the same moment
 
 	for attempt := 1; ; attempt++ {
@@ -93,16 +93,16 @@ func (c *Operation) removeThrottle() CleanUp {
 		failure, isWriteError := errors.AsType[*WriteError](err)
 		isConflict := isWriteError && failure.Code == model.CodeBadVersion
 		if !isConflict || attempt == maxAttempts {
-			return CleanUp{Err: err, Left: c.plan.throttle.throttledTopics}
+			return ThrottleCleanUp{Err: err, ThrottledTopics: c.plan.throttle.throttledTopics}
 		}
 	}
 }
 
 // tryRemovingThrottle plans the removal from the current configs, and writes it.
-func (c *Operation) tryRemovingThrottle() (CleanUp, error) {
+func (c *Operation) tryRemovingThrottle() (ThrottleCleanUp, error) {
 	a := c.admin
-	if err := catchUp(a.Ctx, a.Conn); err != nil { // the ZooKeeper server may lag behind its leader
-		return CleanUp{}, err
+	if err := syncZooKeeper(a.Ctx, a.Conn); err != nil { // the ZooKeeper server may lag behind its leader
+		return ThrottleCleanUp{}, err
 	}
 
 	d := a.Planner.newDraft("remove the throttle after: "+c.plan.What, "")
@@ -116,14 +116,14 @@ func (c *Operation) tryRemovingThrottle() (CleanUp, error) {
 	edits = append(edits, d.rateRemovals(configs, edits)...)
 	d.planEdits(configs, edits)
 	if d.err != nil {
-		return CleanUp{}, d.err
+		return ThrottleCleanUp{}, d.err
 	}
 	if why := d.plan.Refused(); why != "" {
-		return CleanUp{}, errors.New(why)
+		return ThrottleCleanUp{}, errors.New(why)
 	}
 
 	if _, err := a.writeThrottle(a.Ctx, d.plan); err != nil {
-		return CleanUp{}, err
+		return ThrottleCleanUp{}, err
 	}
 
 	// Some partitions may still be moving if the controller accepted only part of a cancellation or a request.
@@ -131,7 +131,7 @@ func (c *Operation) tryRemovingThrottle() (CleanUp, error) {
 	unfinished := slices.DeleteFunc(slices.Clone(partitions), hasEnded)
 	stillThrottled := slices.Concat(topicsOf(unfinished), topicsWithLeftoverThrottle(configs, edits, running))
 	slices.Sort(stillThrottled)
-	return CleanUp{Removed: describeRemoved(edits), Left: stillThrottled}, nil
+	return ThrottleCleanUp{Removed: nameRemovedThrottles(edits), ThrottledTopics: stillThrottled}, nil
 }
 
 // topicsWithLeftoverThrottle returns the topics that list throttled replicas after the edits, although none of their

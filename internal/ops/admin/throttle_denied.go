@@ -34,7 +34,7 @@ func (d *draft) whyEditsDenied(configs *configZnodes, edits []throttle.Edit) str
 	for _, edit := range slices.CompactFunc(slices.Clone(edits), sameType) {
 		path := edit.Path()
 		if configs.unusable[path].readError == model.CodeNoAuth {
-			return fmt.Sprintf("kstate may not read %s. %s", path, howToLogIn(nil, settings.Identity))
+			return fmt.Sprintf("kstate may not read %s. %s", path, howToLogIn(nil, settings.IsAuthenticated))
 		}
 		if why := whyDenied("write", path); why != "" {
 			return why
@@ -61,5 +61,5 @@ func (c *Operation) IsThrottleDenied(err error) bool {
 // ThrottleEdits returns the plan's changes to the throttle, for an operator who makes them with Kafka's tools.
 func (c *Operation) ThrottleEdits() []throttle.Edit { return c.plan.throttle.edits }
 
-// Cluster returns the cluster state from which the throttle was planned. It is for use after IsThrottleDenied.
-func (c *Operation) Cluster() *state.Cluster { return c.plan.throttle.cluster }
+// ThrottleCluster returns the cluster state from which the throttle was planned. It is for use after IsThrottleDenied.
+func (c *Operation) ThrottleCluster() *state.Cluster { return c.plan.throttle.cluster }

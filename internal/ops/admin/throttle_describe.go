@@ -121,8 +121,8 @@ func sumReplicationLoad(
 	return sum
 }
 
-// warnOfReplaced tells the operator which parts of an existing throttle the new one overwrites.
-func (d *draft) warnOfReplaced(configs *configZnodes, moves throttle.Moves, rate throttle.Rate) {
+// warnOfOverwrittenThrottle tells the operator which parts of an existing throttle the new one overwrites.
+func (d *draft) warnOfOverwrittenThrottle(configs *configZnodes, moves throttle.Moves, rate throttle.Rate) {
 	d.warnOfOverwrittenRates(configs, rate)
 	d.addNoteOnUnthrottledPartitions(configs, moves)
 }
@@ -143,7 +143,7 @@ func (d *draft) warnOfOverwrittenRates(configs *configZnodes, newRate throttle.R
 			}
 
 			brokersByRate[old] = append(brokersByRate[old], id)
-			d.plan.throttle.replaced = append(d.plan.throttle.replaced, fmt.Sprintf("%s on broker %d", old, id))
+			d.plan.throttle.replacedRates = append(d.plan.throttle.replacedRates, fmt.Sprintf("%s on broker %d", old, id))
 		}
 	}
 
@@ -169,9 +169,9 @@ func (d *draft) addNoteOnUnthrottledPartitions(configs *configZnodes, moves thro
 	}
 }
 
-// describeRemoval adds the outcome, warnings and notes to a plan whose edits remove a throttle.
-func (d *draft) describeRemoval(configs *configZnodes, edits []throttle.Edit, stillThrottled []string) {
-	d.plan.Outcome = fmt.Sprintf("This will remove %s.", describeRemoved(edits))
+// describeThrottleRemoval adds the outcome, warnings and notes to a plan whose edits remove a throttle.
+func (d *draft) describeThrottleRemoval(configs *configZnodes, edits []throttle.Edit, stillThrottled []string) {
+	d.plan.Outcome = fmt.Sprintf("This will remove %s.", nameRemovedThrottles(edits))
 
 	for _, edit := range edits {
 		old := configs.Topics[edit.Name]
@@ -185,8 +185,8 @@ func (d *draft) describeRemoval(configs *configZnodes, edits []throttle.Edit, st
 	}
 }
 
-// describeRemoved returns a phrase such as "the throttle of orders, and the rates of brokers 1 and 2".
-func describeRemoved(edits []throttle.Edit) string {
+// nameRemovedThrottles returns a phrase such as "the throttle of orders, and the rates of brokers 1 and 2".
+func nameRemovedThrottles(edits []throttle.Edit) string {
 	var topics []string
 	var brokers []int32
 	for _, edit := range edits {
@@ -202,7 +202,7 @@ func describeRemoved(edits []throttle.Edit) string {
 		parts = append(parts, "the throttle of "+text.FirstOf(topics, maxListed, ", "))
 	}
 	if len(brokers) > 0 {
-		parts = append(parts, "the rates of "+model.NameFirstBrokers(brokers, brokersNamed))
+		parts = append(parts, "the rates of "+model.NameFirstBrokers(brokers, maxBrokersNamed))
 	}
 	return strings.Join(parts, ", and ")
 }

@@ -66,7 +66,7 @@ func (d *draft) planThrottleRemoval(configs *configZnodes, edits []throttle.Edit
 	}
 
 	d.planEdits(configs, edits)
-	d.describeRemoval(configs, edits, stillThrottled)
+	d.describeThrottleRemoval(configs, edits, stillThrottled)
 	for _, edit := range edits {
 		if edit.IsForTopic() {
 			d.plan.Topics = append(d.plan.Topics, edit.Name)

@@ -108,7 +108,7 @@ func TestThrottleIsSetFirstAndRemovedLastWithoutShowingPasswords(t *testing.T) {
 	rig.checkConfig(configOfU, configZnode())
 	rig.checkConfig(configOfBroker3, configZnode())
 	rig.checkConfig(configOfBroker1, passwordOnBroker1[configOfBroker1])
-	if cleanUp := rig.operation.CleanUp(); cleanUp.Removed == "" || cleanUp.Left != nil {
+	if cleanUp := rig.operation.ThrottleCleanUp(); cleanUp.Removed == "" || cleanUp.ThrottledTopics != nil {
 		t.Errorf("got the clean-up %+v, want all removed", cleanUp)
 	}
 
@@ -144,7 +144,7 @@ func TestUnconfirmedCleanUpIsNotWritten(t *testing.T) {
 	checkError(t, rig.run(), "")
 
 	rig.checkConfig(configOfU, throttleOfU0[configOfU])
-	if got := rig.operation.CleanUp().Left; !slices.Equal(got, []string{"u"}) {
+	if got := rig.operation.ThrottleCleanUp().ThrottledTopics; !slices.Equal(got, []string{"u"}) {
 		t.Errorf("got the throttled topics %v, want u", got)
 	}
 }
@@ -155,7 +155,7 @@ func TestFailedCleanUpLeavesTheChangeSuccessful(t *testing.T) {
 
 	checkError(t, rig.run(), "")
 
-	if cleanUp := rig.operation.CleanUp(); cleanUp.Err == nil || !slices.Equal(cleanUp.Left, []string{"u"}) {
+	if cleanUp := rig.operation.ThrottleCleanUp(); cleanUp.Err == nil || !slices.Equal(cleanUp.ThrottledTopics, []string{"u"}) {
 		t.Errorf("got the clean-up %+v, want an error, and u left", cleanUp)
 	}
 }

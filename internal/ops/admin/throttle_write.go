@@ -39,7 +39,7 @@ func (d *draft) planEdits(configs *configZnodes, edits []throttle.Edit) {
 	d.checkConfigsUsable(configs, paths)
 
 	if len(d.plan.Writes) == 0 { // a plan with other writes already has this note
-		d.addNoteOnBypassedGuards()
+		d.addNoteOnBypassedAuthorization()
 	}
 
 	remaining := edits
@@ -51,7 +51,7 @@ func (d *draft) planEdits(configs *configZnodes, edits []throttle.Edit) {
 			step.editConfig(configs.znodes[edit.Path()], edit)
 		}
 		step.requireSameEpoch()
-		step.checkSize(splitTheChange)
+		step.checkTransactionSize(adviceSplitChange)
 		d.addThrottleStep(step)
 	}
 }
@@ -123,11 +123,11 @@ func (p *Plan) throttleOps() (ops []model.Op) {
 // writeThrottle writes the steps of a plan's throttle, and records each in the audit log. It reports whether any may
 // have been written, even after an error.
 func (a *Administrator) writeThrottle(ctx context.Context, p *Plan) (mayBeWritten bool, err error) {
-	a.writing.RLock()
-	defer a.writing.RUnlock()
+	a.writesInProgress.RLock()
+	defer a.writesInProgress.RUnlock()
 
 	title := p.What
-	if p.hasMainAction() {
+	if p.hasWritesOrRequest() {
 		// For example: "set a throttle of 10 MB/s to replace broker 2".
 		title = fmt.Sprintf("set a throttle of %s to %s", p.throttle.rate, p.What)
 	}
@@ -139,7 +139,7 @@ func (a *Administrator) writeThrottle(ctx context.Context, p *Plan) (mayBeWritte
 		err := Execute(ctx, a.Conn, step, a.Audit, a.reconnectTimeout)
 		mayBeWritten = mayBeWritten || mayHaveWritten(err)
 		if err != nil {
-			return mayBeWritten, unknownIfUndecided(err)
+			return mayBeWritten, wrapUnknownWriteError(err)
 		}
 	}
 	return mayBeWritten, nil

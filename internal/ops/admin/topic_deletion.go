@@ -21,7 +21,7 @@ func (p *Planner) DeleteTopic(topic string) (*Plan, error) {
 	// Losing the topic's records is what the operator asks for, so that alone needs no --accept-data-loss.
 	d.plan.Risk = command.MayLoseData
 	d.plan.Erases = true
-	d.plan.namesLoss = true
+	d.plan.lossIsRequested = true
 
 	topicZnode, assignment, ok := d.readExistingTopic(topic)
 	if !ok {
@@ -86,7 +86,7 @@ func (d *draft) checkDeletionEnabled() {
 	case properties.Complete() && d.releases().Has(model.IBP_1_0_IV0):
 		d.pass(what, "%s is not set and has defaulted to true since Kafka 1.0", setting)
 	default:
-		d.warnOfUnknown(hindrance, setting,
+		d.warnOfUnknownSetting(riskOfFailure, setting,
 			"ZooKeeper does not show %s. If it is false, the controller will ignore the request and keep the topic. "+
 				"Pass it with --properties or --override so that kstate can check",
 			setting)

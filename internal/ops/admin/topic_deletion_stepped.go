@@ -13,12 +13,12 @@ import (
 // controller only acts as if the marker existed. The marker is written once the operator has confirmed
 // the loss of the records, so that no other controller can complete the deletion before that.
 
-// steppedText is the status of a stepped deletion that has just been requested.
-const steppedText = "requested, but not written yet"
+// steppedDeletionStatus is the status of a stepped deletion that has just been requested.
+const steppedDeletionStatus = "requested, but not written yet"
 
-// requestStepped records a stepped deletion in the audit log, and asks kstate's controller to begin it.
+// requestSteppedDeletion records a stepped deletion in the audit log, and asks kstate's controller to begin it.
 // It writes nothing to ZooKeeper.
-func (c *Operation) requestStepped(ctx context.Context) error {
+func (c *Operation) requestSteppedDeletion(ctx context.Context) error {
 	audit := c.admin.Audit
 	topic := c.plan.Topics[0] // a deletion has exactly one
 	session := c.admin.Conn.State().SessionID
@@ -29,7 +29,7 @@ func (c *Operation) requestStepped(ctx context.Context) error {
 	entry.Request = []string{
 		fmt.Sprintf("step through the deletion, without creating %s yet", znode.DeleteTopicPath(topic)),
 	}
-	if err := audit.Intent(&entry, session); err != nil {
+	if err := audit.RecordIntent(&entry, session); err != nil {
 		return fmt.Errorf("nothing was requested, because it could not be recorded first: %w", err)
 	}
 
@@ -41,13 +41,13 @@ func (c *Operation) requestStepped(ctx context.Context) error {
 	}
 
 	// Poll keeps this flag up to date, but the deletion may be abandoned before Poll first runs.
-	c.isUnwritten = true
+	c.markerIsUnwritten = true
 
-	outcome := steppedText
+	outcome := steppedDeletionStatus
 	if err != nil {
 		outcome = err.Error()
 	}
-	_ = audit.Outcome(&entry, session, outcome) // not worth failing for, since the cluster hasn't changed
+	_ = audit.RecordOutcome(&entry, session, outcome) // not worth failing for, since the cluster hasn't changed
 	return err
 }
 
@@ -64,7 +64,7 @@ func (c *Operation) checkTransactionWouldSucceed(ctx context.Context) error {
 	case err != nil:
 		return err
 	case failure.isUnanswered():
-		return fmt.Errorf("%s: ZooKeeper did not answer (%s)", c.plan.notWritten(), failure.Code)
+		return fmt.Errorf("%s: ZooKeeper did not answer (%s)", c.plan.notWrittenClause(), failure.Code)
 	case failure.Op.Version == impossibleVersion:
 		return nil // all of the plan's own operations have passed
 	}

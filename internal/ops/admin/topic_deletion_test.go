@@ -49,7 +49,7 @@ func TestDeletionNamesBrokersThatAutoCreateTopics(t *testing.T) {
 	snap := testCluster().Snapshot().WithAnswers(state.BrokerAnswers{
 		Brokers: map[int32]*state.BrokerAnswer{1: autoCreate("false"), 2: autoCreate("true"), 3: autoCreate("false")},
 	})
-	admin := &Administrator{Ctx: t.Context(), Planner: newPlanner(testCluster()), Saved: snap}
+	admin := &Administrator{Ctx: t.Context(), Planner: newPlanner(testCluster()), SavedSnapshot: snap}
 	if err := admin.queryBrokersAbout(source.ControllerZnodes); err != nil {
 		t.Fatal(err)
 	}

@@ -43,7 +43,7 @@ func (p *Planner) AddPartitions(c command.AddPartitions) (*Plan, error) {
 	grown := old
 	grown.Partitions = slices.Concat(old.Partitions, added)
 	d.setKeepingForeignFields(topicZnode, encodeTopic(grown)) // other distributions of Kafka add JSON fields
-	d.checkSize(splitTheChange)
+	d.checkTransactionSize(adviceSplitChange)
 
 	d.warnOf(lossOfService,
 		"keyed records will map to different partitions than before, and partitions can't be removed later")
@@ -144,7 +144,7 @@ func (d *draft) replicasOfAddedPartitions(
 		if hasListForEach {
 			d.checkAssignment(c.Assignment, oldCount, replicationFactor)
 		}
-		d.checkLive(c.Assignment, brokers)
+		d.checkBrokersAreUp(c.Assignment, brokers)
 		return c.Assignment
 	}
 

@@ -85,8 +85,8 @@ func (d *draft) checkAssignment(replicaLists [][]int32, firstPartition, replicat
 		text.Plural(len(replicaLists), "partition"), text.Plural(replicationFactor, "replica"))
 }
 
-// checkLive checks that each replica in the lists is on one of the live brokers.
-func (d *draft) checkLive(replicaLists [][]int32, liveBrokers []model.Broker) {
+// checkBrokersAreUp checks that each replica in the lists is on one of the live brokers.
+func (d *draft) checkBrokersAreUp(replicaLists [][]int32, liveBrokers []model.Broker) {
 	live := model.BrokerIDs(liveBrokers)
 	var down []int32
 	for _, replicas := range replicaLists {
@@ -122,7 +122,7 @@ func (d *draft) expectNewPartitions(topic string, partitions []znode.PartitionAs
 
 		// A broker that is behind is no reason to refuse. It only delays a partition that nobody uses yet.
 		if preferred := p.Replicas[0]; !d.isBehindController(preferred) {
-			d.checkPreferred(tp, p.Replicas, "Choose the brokers with --replica-assignment")
+			d.checkPreferredLeader(tp, p.Replicas, "Choose the brokers with --replica-assignment")
 		}
 
 		d.plan.effects.partitions[tp] = effect{from: p.Replicas, to: p.Replicas} // no replica moves

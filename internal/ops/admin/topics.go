@@ -38,7 +38,7 @@ func (p *Planner) CreateTopic(c command.CreateTopic) (*Plan, error) {
 	d.writeTopicConfig(oldConfig, c.Config)
 	d.createParents(topicPath)
 	d.create(topicPath, encodeTopic(assignment))
-	d.checkSize(splitTheChange)
+	d.checkTransactionSize(adviceSplitChange)
 
 	d.warnOfCreateTopicPolicy()
 	d.plan.Outcome = fmt.Sprintf("This will create %s.", describePartitions(assignment.Partitions))
@@ -117,7 +117,7 @@ func (d *draft) checkMetricNamesUnique(topic string) {
 func (d *draft) replicasOfNewTopic(c command.CreateTopic, brokers []model.Broker) [][]int32 {
 	if c.Assignment != nil {
 		d.checkAssignment(c.Assignment, 0, replicationFactorOf(c.Assignment))
-		d.checkLive(c.Assignment, brokers)
+		d.checkBrokersAreUp(c.Assignment, brokers)
 		return c.Assignment
 	}
 

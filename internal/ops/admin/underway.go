@@ -23,9 +23,9 @@ func UnderWay(p *command.Plan) bool {
 	return hasNothingToWrite && hasWorkToFollow
 }
 
-// awaitEarlier waits for the work of a plan that is UnderWay, and returns its last progress, or nil if
+// followEarlierWork waits for the work of a plan that is UnderWay, and returns its last progress, or nil if
 // the options say not to wait. It writes nothing, so the audit log gets no record.
-func (c *Operation) awaitEarlier(opt *RunOptions) (*Progress, error) {
+func (c *Operation) followEarlierWork(opt *RunOptions) (*Progress, error) {
 	if !opt.waitsForOutcome() {
 		opt.Report(Progress{State: "running", Text: notFollowedText})
 		return nil, nil
@@ -44,14 +44,14 @@ func (c *Operation) awaitEarlier(opt *RunOptions) (*Progress, error) {
 // followUntilMoved tells the operator what kstate will follow if the plan writes no request znode of its own.
 const followUntilMoved = "each partition until it has been reassigned"
 
-// awaitMoves turns the plan into one that is UnderWay, and waits for the running reassignments.
-func (d *draft) awaitMoves(running []znode.PartitionReassignment) {
-	d.plan.Nothing = stillMoving(running)
+// followRunningMoves turns the plan into one that is UnderWay, and waits for the running reassignments.
+func (d *draft) followRunningMoves(running []znode.PartitionReassignment) {
+	d.plan.Nothing = describeRunningMoves(running)
 	d.plan.followMoves(followUntilMoved, running)
 }
 
-// stillMoving returns a sentence such as "the reassignment of 2 partitions is still running: a-0, a-1".
-func stillMoving(running []znode.PartitionReassignment) string {
+// describeRunningMoves returns a sentence such as "the reassignment of 2 partitions is still running: a-0, a-1".
+func describeRunningMoves(running []znode.PartitionReassignment) string {
 	return fmt.Sprintf("the reassignment of %s is still running: %s",
 		text.Plural(len(running), "partition"), text.FirstOf(partitionsOfMoves(running), maxListed, ", "))
 }
@@ -131,12 +131,12 @@ func (d *draft) checkNoQueuedMoves(topic string) bool {
 	}
 
 	slices.SortFunc(queued, model.TopicPartition.Compare)
-	d.refuseQueued(queued)
+	d.refuseQueuedMoves(queued)
 	return false
 }
 
-// refuseQueued refuses a plan because of requested reassignments that the controller hasn't started.
-func (d *draft) refuseQueued(queued []model.TopicPartition) {
+// refuseQueuedMoves refuses a plan because of requested reassignments that the controller hasn't started.
+func (d *draft) refuseQueuedMoves(queued []model.TopicPartition) {
 	d.refuse("no other reassignment is waiting",
 		"a reassignment of %s has been requested, but the controller has not started it yet. "+
 			"Wait until it has, or see what is blocking it: kstate why controller",

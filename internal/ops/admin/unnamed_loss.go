@@ -18,7 +18,7 @@ var ErrLossNotAccepted = errors.New("pass --accept-data-loss")
 
 // checkLossIsNamed returns an error if the plan can lose data that its command doesn't ask to lose.
 func (p *Plan) checkLossIsNamed() error {
-	if p.namesLoss {
+	if p.lossIsRequested {
 		return nil
 	}
 

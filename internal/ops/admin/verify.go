@@ -59,7 +59,7 @@ func (s *sentWrite) verify(ctx context.Context, timeout time.Duration, connErr *
 			"and the cluster does not show whether the change was written"
 	case v == notApplied:
 		failure.Why = fmt.Sprintf("the connection broke before the response arrived, but the cluster shows that %s",
-			s.plan.notWritten())
+			s.plan.notWrittenClause())
 	}
 	return failure
 }
@@ -112,7 +112,7 @@ func (s *sentWrite) tryVerdict(ctx context.Context) (v verdict, isFinal bool) {
 	// This draft plans nothing. It only reads znodes, and keeps the first error in d.err. Setting
 	// cachedReleases saves it the reads that would find out the brokers' Kafka release.
 	d := &draft{planner: &Planner{Source: s.conn}, plan: s.plan, cachedReleases: &model.ReleaseRange{}}
-	d.err = catchUp(ctx, s.conn) // the new connection may be to a server that lags
+	d.err = syncZooKeeper(ctx, s.conn) // the new connection may be to a server that lags
 	v = s.readVerdict(d)
 
 	if failure, ok := errors.AsType[*ReadError](d.err); ok && failure.Code == model.CodeNoAuth {

@@ -16,12 +16,12 @@ type severity int8
 const (
 	lossOfRecords severity = -2 // records will or may be lost
 	lossOfService severity = -1 // there will be fewer replicas, or clients will notice
-	hindrance     severity = 0  // the change may fail, wait or stay incomplete
+	riskOfFailure severity = 0  // the change may fail, wait or stay incomplete
 	sideEffect    severity = 1  // extra load, or something that may not apply at all
 )
 
 // warn adds a warning with the default severity, hindrance.
-func (p *Plan) warn(format string, args ...any) { p.warnOf(hindrance, format, args...) }
+func (p *Plan) warn(format string, args ...any) { p.warnOf(riskOfFailure, format, args...) }
 
 // warnOf adds a warning with the given severity.
 func (p *Plan) warnOf(s severity, format string, args ...any) {
@@ -33,8 +33,8 @@ func (p *Plan) warnOfKind(s severity, kind command.WarningKind, text string) {
 	p.Warnings = append(p.Warnings, command.Warning{Kind: kind, Text: text, Rank: int(s)})
 }
 
-// rankWarnings sorts the warnings by severity, worst first.
-func (p *Plan) rankWarnings() {
+// sortWarnings sorts the warnings by severity, worst first.
+func (p *Plan) sortWarnings() {
 	slices.SortStableFunc(p.Warnings, func(a, b command.Warning) int { return cmp.Compare(a.Rank, b.Rank) })
 }
 
@@ -44,8 +44,8 @@ func (d *draft) warn(format string, args ...any) { d.plan.warn(format, args...) 
 
 func (d *draft) warnOf(s severity, format string, args ...any) { d.plan.warnOf(s, format, args...) }
 
-// warnOfUnknown adds a warning that applies only because kstate doesn't know the value of a broker setting.
-func (d *draft) warnOfUnknown(s severity, setting, format string, args ...any) {
+// warnOfUnknownSetting adds a warning that applies only because kstate doesn't know the value of a broker setting.
+func (d *draft) warnOfUnknownSetting(s severity, setting, format string, args ...any) {
 	d.plan.Warnings = append(d.plan.Warnings, command.Warning{
 		Kind:    command.UnknownSettingWarning,
 		Text:    fmt.Sprintf(format, args...),

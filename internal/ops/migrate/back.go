@@ -14,7 +14,7 @@ import (
 // deletes /controller and /migration so that a broker becomes the controller, which is safe only after
 // all KRaft nodes have stopped. The evidence comes from the statusBuilder of "kstate migrate status".
 
-// Back returns the facts that admin.Planner.TakeBack needs to plan the rollback of the observed
+// Back returns the facts that admin.Planner.RollBackMigration needs to plan the rollback of the observed
 // migration, or to refuse it.
 func Back(seen Observation) admin.Migration {
 	b := buildStatus(seen)

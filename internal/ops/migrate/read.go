@@ -51,7 +51,7 @@ func readStatusOnce(
 
 		// If there is a migration to roll back, find out whether kstate may write the znodes for that.
 		if HasTraces(obs.Cluster) {
-			obs.LacksLogin = admin.LacksLogin(ctx, conn, znode.ControllerEpochPath)
+			obs.LacksLogin = admin.LacksWritePermission(ctx, conn, znode.ControllerEpochPath)
 		}
 	} else {
 		snapshot, err := src.Snapshot(ctx, source.ControllerZnodes)
@@ -77,7 +77,7 @@ func PlanBack(a *admin.Administrator, opt admin.RollbackOptions) (*admin.Operati
 		if err != nil {
 			return nil, err
 		}
-		return a.Planner.TakeBack(Back(obs), opt)
+		return a.Planner.RollBackMigration(Back(obs), opt)
 	})
 }
 
@@ -86,7 +86,7 @@ func PlanBack(a *admin.Administrator, opt admin.RollbackOptions) (*admin.Operati
 func observeForRollback(a *admin.Administrator) (Observation, error) {
 	var obs Observation
 	if a.Conn == nil {
-		obs.Cluster = state.ClusterOf(a.Saved)
+		obs.Cluster = state.ClusterOf(a.SavedSnapshot)
 	} else {
 		cluster, err := source.ReadCluster(a.Ctx, a.Conn, a.Planner.Settings.Broker)
 		if err != nil {

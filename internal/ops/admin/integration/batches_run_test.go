@@ -239,7 +239,7 @@ func TestNewLeaderProvesItselfFirst(t *testing.T) {
 
 	checkError(t, err, "clients can't write to t-0 because broker 2 did not take over as leader. "+
 		"The run stopped after 1 of 2 batches, with 0 of 2 partitions changed as planned. For the cause, see: ")
-	if got, want := fmt.Sprint(end.GiveBack), "[kstate elect run --leader 1 --topic t --partition 0]"; got != want {
+	if got, want := fmt.Sprint(end.GiveBackCommands), "[kstate elect run --leader 1 --topic t --partition 0]"; got != want {
 		t.Errorf("got the commands %s, want %s", got, want)
 	}
 	if leader := cluster.State(t1).Leader; leader != 1 {

@@ -66,7 +66,7 @@ func TestBackgroundDrainCanBeStoppedResumedAndRestored(t *testing.T) {
 	waitUntilBroker1Leads(0)
 
 	// The saved order covers both runs, even if it is read from its file as after a restart.
-	administrator.FollowOrders()
+	administrator.WatchSavedOrders()
 	startBatches(command.MoveLeaders{Goal: command.RestoreLeaders}, 0)
 	waitForResult("done: 4 of 4")
 	waitUntilBroker1Leads(4)
