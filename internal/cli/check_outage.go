@@ -102,7 +102,7 @@ func (c *checkResult) confirmStopInDualWrite(inv *invocation, from source.Source
 	}
 	defer brokers.Close()
 
-	objection, err := migrate.AgainstAStop(inv.ctx, cluster, brokers, c.IfDown.Brokers)
+	objection, err := migrate.ObjectionToStopping(inv.ctx, cluster, brokers, c.IfDown.Brokers)
 	if objection != "" {
 		c.IfDown.Safe = false
 		c.IfDown.Reason = objection

@@ -26,6 +26,6 @@ In a single transaction, kstate deletes /controller and /migration and sets the 
 func runMigrateBack(inv *invocation) error {
 	opt := admin.RollbackOptions{Clean: inv.has(cleanFlag), AcceptDataLoss: inv.has(acceptDataLossFlag)}
 	return runOperation(inv, func(a *admin.Administrator) (*admin.Operation, error) {
-		return migrate.PlanBack(a, opt)
+		return migrate.PlanRollback(a, opt)
 	})
 }

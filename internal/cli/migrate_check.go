@@ -93,7 +93,7 @@ func readProcesses(inv *invocation) ([]migrate.Process, error) {
 		if err != nil {
 			return nil, err
 		}
-		processes, err := migrate.ProcessesOf(name, settings)
+		processes, err := migrate.ProcessesInFile(name, settings)
 		if err != nil {
 			return nil, source.Unknown(fmt.Errorf("--properties %w", err))
 		}

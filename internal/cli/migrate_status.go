@@ -145,7 +145,7 @@ func awaitStep(inv *invocation, step string, from source.Source, brokers *client
 		switch {
 		case err != nil:
 			message = errorText(err)
-		case reached(status), slices.ContainsFunc(status.Dangers, migrate.Danger.Lasts):
+		case reached(status), slices.ContainsFunc(status.Dangers, migrate.Danger.Persistent):
 			return status, nil
 		default:
 			lastStatus = status

@@ -25,14 +25,14 @@ func TestMigrateStatusUntil(t *testing.T) {
 		wantDualWrite, wantFinalizable bool
 	}{
 		{name: "copying", status: migrationStatus(migrate.Copying)},
-		{name: "waiting, with a problem", status: migrationStatus(migrate.Waiting, migrate.LeftBehind)},
+		{name: "waiting, with a problem", status: migrationStatus(migrate.Waiting, migrate.MigrationLeftBehind)},
 		{name: "waiting, quorum lost", status: migrationStatus(migrate.Waiting, migrate.QuorumLost)},
 
 		{name: "dual write", status: migrationStatus(migrate.DualWrite), wantDualWrite: true},
 		{name: "flag missing", status: migrationStatus(migrate.DualWrite, migrate.FlagMissing), wantDualWrite: true},
 		{name: "copy skipped", status: migrationStatus(migrate.DualWrite, migrate.CopySkipped), wantDualWrite: true},
 		{
-			name: "safe to finalize", status: safeToFinalize(migrationStatus(migrate.DualWrite, migrate.EpochAbove)),
+			name: "safe to finalize", status: safeToFinalize(migrationStatus(migrate.DualWrite, migrate.StateEpochAbove)),
 			wantDualWrite: true, wantFinalizable: true,
 		},
 
@@ -42,7 +42,7 @@ func TestMigrateStatusUntil(t *testing.T) {
 			wantDualWrite: true, wantFinalizable: true,
 		},
 		{
-			name: "finalized, broker cut off", status: migrationStatus(migrate.Finalized, migrate.CutOff),
+			name: "finalized, broker cut off", status: migrationStatus(migrate.Finalized, migrate.BrokerCutOff),
 			wantDualWrite: true, wantFinalizable: true,
 		},
 	}
@@ -69,15 +69,15 @@ func TestMigrateStatusExitCode(t *testing.T) {
 		{"copying", migrationStatus(migrate.Copying), exitOK, exitOK},
 		{"dual write", migrationStatus(migrate.DualWrite), exitOK, exitOK},
 		{"finalized", migrationStatus(migrate.Finalized), exitOK, exitOK},
-		{"harmless danger", safeToFinalize(migrationStatus(migrate.DualWrite, migrate.EpochAbove)), exitOK, exitOK},
+		{"harmless danger", safeToFinalize(migrationStatus(migrate.DualWrite, migrate.StateEpochAbove)), exitOK, exitOK},
 
-		{"problem that is not urgent", migrationStatus(migrate.Waiting, migrate.LeftBehind), exitFound, exitOK},
+		{"problem that is not urgent", migrationStatus(migrate.Waiting, migrate.MigrationLeftBehind), exitFound, exitOK},
 
 		// These dangers are urgent.
 		{"quorum lost", migrationStatus(migrate.Waiting, migrate.QuorumLost), exitFound, exitFound},
 		{"flag missing", migrationStatus(migrate.DualWrite, migrate.FlagMissing), exitFound, exitFound},
 		{"copy skipped", migrationStatus(migrate.DualWrite, migrate.CopySkipped), exitFound, exitFound},
-		{"broker cut off", migrationStatus(migrate.Finalized, migrate.CutOff), exitFound, exitFound},
+		{"broker cut off", migrationStatus(migrate.Finalized, migrate.BrokerCutOff), exitFound, exitFound},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {

@@ -43,7 +43,7 @@ func (a *Auditor) check(f *frame.Frame, s *Snapshot) *finding.Attention {
 		return &finding.Attention{Unknown: s.Err.Error()}
 	}
 
-	a.monitor.Migration = migrate.SummaryByZnodes
+	a.monitor.Migration = migrate.SummaryFromZnodes
 	a.monitor.Decode = s.Decode
 	return a.monitor.Check(s.Fork(), f)
 }

@@ -14,9 +14,9 @@ import (
 // deletes /controller and /migration so that a broker becomes the controller, which is safe only after
 // all KRaft nodes have stopped. The evidence comes from the statusBuilder of "kstate migrate status".
 
-// Back returns the facts that admin.Planner.RollBackMigration needs to plan the rollback of the observed
+// RollbackFacts returns the facts that admin.Planner.RollBackMigration needs to plan the rollback of the observed
 // migration, or to refuse it.
-func Back(seen Observation) admin.Migration {
+func RollbackFacts(seen Observation) admin.Migration {
 	b := buildStatus(seen)
 	return admin.Migration{
 		HighestEpoch:    b.highestControllerEpoch(),
@@ -48,13 +48,13 @@ func (b *statusBuilder) whyNotRollBackNow() string {
 	}
 	if b.status.stall == stallForeignCluster {
 		// "KRaft controller 3000 at host:9093 has another cluster id (A) than ZooKeeper (B)"
-		mismatch := b.status.Controllers.mismatch(b.status.znodes.clusterID)
+		mismatch := b.status.Controllers.clusterIDMismatchText(b.status.znodes.clusterID)
 		return mismatch + ". kstate migrate status says what to check"
 	}
 	if why := b.whichKRaftNodesMustStop(); why != "" {
 		return why
 	}
-	return b.rollbackObstacle()
+	return b.obstacleBesidesControllers()
 }
 
 // whichKRaftNodesMustStop tells the operator which running KRaft controllers or brokers prevent a
@@ -63,8 +63,8 @@ func (b *statusBuilder) whichKRaftNodesMustStop() string {
 	const stopControllers = "a KRaft controller is running, and would begin again: stop all KRaft controllers first"
 
 	// Dual-write mode shows that a controller runs, even if kstate can't say which.
-	anyControllerRuns := b.Cluster.Config().DualWrite || b.Quorum.runs()
-	running := b.status.Controllers.where(Controller.runs)
+	anyControllerRuns := b.Cluster.Config().DualWrite || b.Quorum.anyIsRunning()
+	running := b.status.Controllers.where(Controller.isRunning)
 	kraftBrokers := b.brokers(KRaftMode)
 
 	switch {
@@ -85,9 +85,9 @@ func (b *statusBuilder) whichKRaftNodesMustStop() string {
 	return ""
 }
 
-// rollbackObstacle returns what would prevent a rollback even if no KRaft controller were running,
+// obstacleBesidesControllers returns what would prevent a rollback even if no KRaft controller were running,
 // or "" if nothing would.
-func (b *statusBuilder) rollbackObstacle() string {
+func (b *statusBuilder) obstacleBesidesControllers() string {
 	// A KRaft controller that skipped the initial copy knows no topics, and deletes them from ZooKeeper.
 	if b.copySkipped() && (b.is(DualWrite) || b.LostTopics > 0) {
 		return "the topics are gone from ZooKeeper: restore them first"

@@ -23,7 +23,7 @@ func TestBackFindsHighestKRaftEpoch(t *testing.T) {
 		`/migration {"version":0,"kraft_controller_id":3000,"kraft_controller_epoch":99,"kraft_metadata_offset":178,"kraft_metadata_epoch":2}`,
 	}
 	for _, znode := range znodes {
-		if got := Back(observationWith(t, znode)).HighestEpoch; got != 99 {
+		if got := RollbackFacts(observationWith(t, znode)).HighestEpoch; got != 99 {
 			t.Errorf("with %s: HighestEpoch = %d, want 99", znode, got)
 		}
 	}
@@ -34,7 +34,7 @@ func TestBackIsRefusedDuringDualWrite(t *testing.T) {
 		seen := observeRunningMigration(t)
 		seen.Cluster.SetDualWrite(true)
 
-		checkContains(t, Back(seen).Obstacle, "stop all KRaft controllers first")
+		checkContains(t, RollbackFacts(seen).Obstacle, "stop all KRaft controllers first")
 	})
 
 	t.Run("broker is in KRaft mode", func(t *testing.T) {
@@ -42,7 +42,7 @@ func TestBackIsRefusedDuringDualWrite(t *testing.T) {
 		seen.Cluster.SetDualWrite(true)
 		seen.Nodes = map[int32]*Node{9: {ID: 9, Mode: KRaftMode}}
 
-		checkContains(t, Back(seen).Obstacle, "kstate migrate status says what to do first")
+		checkContains(t, RollbackFacts(seen).Obstacle, "kstate migrate status says what to do first")
 	})
 }
 
@@ -50,7 +50,7 @@ func TestBackWarnsIfNoControllerWasQueried(t *testing.T) {
 	seen := observeRunningMigration(t)
 	seen.Cluster.SetDualWrite(false)
 
-	checkContains(t, fmt.Sprint(Back(seen).Warnings), "can't see whether a KRaft controller is running")
+	checkContains(t, fmt.Sprint(RollbackFacts(seen).Warnings), "can't see whether a KRaft controller is running")
 }
 
 func TestBackSaysHowToFindControllers(t *testing.T) {
@@ -71,7 +71,7 @@ func TestBackSaysHowToFindControllers(t *testing.T) {
 			seen := observationWith(t, tt.znodes...)
 			seen.Nodes = tt.nodes
 
-			got := Back(seen).Unverified
+			got := RollbackFacts(seen).Unverified
 
 			if tt.want == "" && got != "" {
 				t.Errorf("Unverified = %q, want none", got)
@@ -85,14 +85,14 @@ func TestBackWarnsOfUnregisteredBrokers(t *testing.T) {
 	t.Run("brokers were not queried", func(t *testing.T) {
 		seen := observeRunningMigration(t, deleted("/brokers/ids"))
 
-		checkContains(t, fmt.Sprint(Back(seen).Warnings), "if you have finalized the migration, don't go back")
+		checkContains(t, fmt.Sprint(RollbackFacts(seen).Warnings), "if you have finalized the migration, don't go back")
 	})
 
 	t.Run("no broker responded", func(t *testing.T) {
 		seen := observeRunningMigration(t, deleted("/brokers/ids"))
 		seen.Nodes = map[int32]*Node{} // they were queried, without any result
 
-		checkContains(t, fmt.Sprint(Back(seen).Warnings), "did not answer: start them in ZooKeeper mode only")
+		checkContains(t, fmt.Sprint(RollbackFacts(seen).Warnings), "did not answer: start them in ZooKeeper mode only")
 	})
 }
 

@@ -36,7 +36,7 @@ func TestBackAtRecordedSteps(t *testing.T) {
 		t.Run(tt.step, func(t *testing.T) {
 			seen := mustFindStep(t, steps, tt.step).observation()
 
-			got := Back(seen)
+			got := RollbackFacts(seen)
 
 			if tt.wantObstacle == "" && got.Obstacle != "" {
 				t.Errorf("Obstacle = %q, want none", got.Obstacle)
@@ -72,7 +72,7 @@ func TestBackNeedsBrokerResponsesIfBrokerIsUnregistered(t *testing.T) {
 	ephemeralPath := "/brokers/ids/1"
 	seen := observationOfOnly(znodes, ephemeralPath)
 
-	checkContains(t, Back(seen).Obstacle, "either down or in KRaft mode: broker 2. Pass --bootstrap-server")
+	checkContains(t, RollbackFacts(seen).Obstacle, "either down or in KRaft mode: broker 2. Pass --bootstrap-server")
 }
 
 // A rollback elects a new controller, which would empty a topic that has lost its ID. Back must report
@@ -122,7 +122,7 @@ func TestBackReportsLostTopicIDsAndUnreadableZnodes(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			got := Back(observationWith(t, tt.changes...))
+			got := RollbackFacts(observationWith(t, tt.changes...))
 
 			if !slices.Equal(got.TopicsWithoutID, tt.wantWithoutID) {
 				t.Errorf("TopicsWithoutID = %q, want %q", got.TopicsWithoutID, tt.wantWithoutID)
@@ -160,7 +160,7 @@ func withControllersStopped(seen Observation) Observation {
 func checkBackAgreesWithStatus(t *testing.T, seen Observation) {
 	t.Helper()
 	verdict := StatusOf(seen).Back
-	obstacle := Back(seen).Obstacle
+	obstacle := RollbackFacts(seen).Obstacle
 
 	calledSafe := verdict.Safe != nil && *verdict.Safe
 	if !calledSafe || obstacle == "" {

@@ -13,18 +13,18 @@ type carriedSetting struct {
 	name         string
 	typ          valueType // how values are compared; the zero value compares them exactly
 	kafkaDefault string
-	readers      readers // the KRaft nodes that read it from their own config file
-	prerequisite string  // another setting that must be set or true for this one to apply, if any
-	effect       string  // completes the sentence "It controls ..."
+	readBy       kraftRoles // the KRaft nodes that read it from their own config file
+	prerequisite string     // another setting that must be set or true for this one to apply, if any
+	effect       string     // completes the sentence "It controls ..."
 }
 
-// readers is a bit set of the roles that a KRaft node can have in process.roles.
-type readers int
+// kraftRoles is a bit set of the roles that a KRaft node can have in process.roles.
+type kraftRoles int
 
 const (
-	byControllers readers = 1 << iota
-	byKRaftBrokers
-	byBoth = byControllers | byKRaftBrokers
+	kraftControllerNodes kraftRoles = 1 << iota
+	kraftBrokerNodes
+	allKRaftNodes = kraftControllerNodes | kraftBrokerNodes
 )
 
 // The carried settings to which the code refers by name.
@@ -47,14 +47,14 @@ const (
 var carriedSettings = []carriedSetting{
 	// Access control.
 	{
-		name:    authorizerSetting,
-		readers: byBoth,
-		effect:  "whether ACLs are enforced",
+		name:   authorizerSetting,
+		readBy: allKRaftNodes,
+		effect: "whether ACLs are enforced",
 	},
 	{
 		name:         superUsersSetting,
 		typ:          principalsValue,
-		readers:      byBoth,
+		readBy:       allKRaftNodes,
 		prerequisite: authorizerSetting,
 		effect:       "which users bypass ACLs",
 	},
@@ -62,21 +62,21 @@ var carriedSettings = []carriedSetting{
 		name:         allowEveryoneSetting,
 		typ:          boolValue,
 		kafkaDefault: "false",
-		readers:      byBoth,
+		readBy:       allKRaftNodes,
 		prerequisite: authorizerSetting,
 		effect:       "whether anyone can access a resource that has no ACL",
 	},
 	{
 		name:         "principal.builder.class",
 		kafkaDefault: "org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder",
-		readers:      byBoth,
+		readBy:       allKRaftNodes,
 		effect:       "which principal a request is attributed to, including forwarded requests",
 	},
 	{
 		name:         "ssl.principal.mapping.rules",
-		typ:          rulesValue,
+		typ:          mappingRulesValue,
 		kafkaDefault: "DEFAULT",
-		readers:      byBoth,
+		readBy:       allKRaftNodes,
 		prerequisite: authorizerSetting,
 		effect:       "which user a certificate maps to",
 	},
@@ -84,7 +84,7 @@ var carriedSettings = []carriedSetting{
 		name:         "sasl.kerberos.principal.to.local.rules",
 		typ:          listValue,
 		kafkaDefault: "DEFAULT",
-		readers:      byBoth,
+		readBy:       allKRaftNodes,
 		prerequisite: authorizerSetting,
 		effect:       "which user a Kerberos principal maps to",
 	},
@@ -92,14 +92,14 @@ var carriedSettings = []carriedSetting{
 		name:         config.SetACL,
 		typ:          boolValue,
 		kafkaDefault: "false",
-		readers:      byControllers,
+		readBy:       kraftControllerNodes,
 		effect:       "whether anyone can modify the znodes that the controller creates, including those for ACLs and SCRAM users",
 	},
 	{
 		name:         zooKeeperTLSSetting,
 		typ:          boolValue,
 		kafkaDefault: "false",
-		readers:      byControllers,
+		readBy:       kraftControllerNodes,
 		effect:       "whether the controller connects to ZooKeeper using TLS and the other zookeeper.ssl.* settings",
 	},
 
@@ -108,28 +108,28 @@ var carriedSettings = []carriedSetting{
 		name:         "default.replication.factor",
 		typ:          numberValue,
 		kafkaDefault: "1",
-		readers:      byBoth,
+		readBy:       allKRaftNodes,
 		effect:       "how many replicas a new topic gets by default",
 	},
 	{
 		name:         "num.partitions",
 		typ:          numberValue,
 		kafkaDefault: "1",
-		readers:      byBoth,
+		readBy:       allKRaftNodes,
 		effect:       "how many partitions a new topic gets by default",
 	},
 	{
 		name:         autoCreateSetting,
 		typ:          boolValue,
 		kafkaDefault: "true",
-		readers:      byKRaftBrokers,
+		readBy:       kraftBrokerNodes,
 		effect:       "whether topics are created automatically on first use",
 	},
 	{
 		name:         config.DeleteTopicEnable,
 		typ:          boolValue,
 		kafkaDefault: "true",
-		readers:      byControllers,
+		readBy:       kraftControllerNodes,
 		effect:       "whether topics can be deleted",
 	},
 	{
@@ -137,7 +137,7 @@ var carriedSettings = []carriedSetting{
 		name:         config.MinISR,
 		typ:          numberValue,
 		kafkaDefault: "1",
-		readers:      byKRaftBrokers,
+		readBy:       kraftBrokerNodes,
 		effect:       "how many replicas must be in sync to accept an acks=all write",
 	},
 
@@ -146,91 +146,91 @@ var carriedSettings = []carriedSetting{
 		name:         "unclean.leader.election.enable",
 		typ:          boolValue,
 		kafkaDefault: "false",
-		readers:      byControllers,
+		readBy:       kraftControllerNodes,
 		effect:       "whether an out-of-sync replica can become the leader, which loses records",
 	},
 	{
 		name:         rebalanceSetting,
 		typ:          boolValue,
 		kafkaDefault: "true",
-		readers:      byControllers,
+		readBy:       kraftControllerNodes,
 		effect:       "whether leadership moves back to preferred replicas automatically",
 	},
 	{
 		name:         "leader.imbalance.check.interval.seconds",
 		typ:          numberValue,
 		kafkaDefault: "300",
-		readers:      byControllers,
+		readBy:       kraftControllerNodes,
 		prerequisite: rebalanceSetting,
 		effect:       "how often leadership is moved back to preferred replicas",
 	},
 
 	// Policies and tiered storage.
 	{
-		name:    "create.topic.policy.class.name",
-		readers: byControllers,
-		effect:  "which new topics are rejected",
+		name:   "create.topic.policy.class.name",
+		readBy: kraftControllerNodes,
+		effect: "which new topics are rejected",
 	},
 	{
-		name:    "alter.config.policy.class.name",
-		readers: byControllers,
-		effect:  "which config changes are rejected",
+		name:   "alter.config.policy.class.name",
+		readBy: kraftControllerNodes,
+		effect: "which config changes are rejected",
 	},
 	{
 		name:         "remote.log.storage.system.enable",
 		typ:          boolValue,
 		kafkaDefault: "false",
-		readers:      byBoth,
+		readBy:       allKRaftNodes,
 		effect:       "whether topics may use tiered storage",
 	},
 
 	// Quotas.
 	{
-		name:    "client.quota.callback.class",
-		readers: byBoth,
-		effect:  "which quota applies to a client",
+		name:   "client.quota.callback.class",
+		readBy: allKRaftNodes,
+		effect: "which quota applies to a client",
 	},
 	{
 		name:         "controller.quota.window.num",
 		typ:          numberValue,
 		kafkaDefault: "11",
-		readers:      byControllers,
+		readBy:       kraftControllerNodes,
 		effect:       "how many samples the controller mutation quota uses",
 	},
 	{
 		name:         "controller.quota.window.size.seconds",
 		typ:          numberValue,
 		kafkaDefault: "1",
-		readers:      byControllers,
+		readBy:       kraftControllerNodes,
 		effect:       "how long each sample of the controller mutation quota lasts",
 	},
 
 	// Delegation tokens.
 	{
-		name:    tokenKeySetting,
-		typ:     secretValue,
-		readers: byBoth,
-		effect:  "whether delegation tokens can be created, and which are valid",
+		name:   tokenKeySetting,
+		typ:    secretValue,
+		readBy: allKRaftNodes,
+		effect: "whether delegation tokens can be created, and which are valid",
 	},
 	{
 		name:         "delegation.token.max.lifetime.ms",
 		typ:          numberValue,
 		kafkaDefault: "604800000",
-		readers:      byControllers,
+		readBy:       kraftControllerNodes,
 		effect:       "how long a delegation token can be renewed for",
 	},
 	{
 		name:         "delegation.token.expiry.time.ms",
 		typ:          numberValue,
 		kafkaDefault: "86400000",
-		readers:      byControllers,
+		readBy:       kraftControllerNodes,
 		effect:       "how soon a delegation token must be renewed",
 	},
 	{
 		name:         "delegation.token.expiry.check.interval.ms",
 		typ:          numberValue,
 		kafkaDefault: "3600000",
-		readers:      byControllers,
+		readBy:       kraftControllerNodes,
 		effect:       "how often expired delegation tokens are removed",
 	},
 }

@@ -22,7 +22,7 @@ func (s *carriedSetting) valueIn(p *Process) (value string, known bool) {
 	}
 
 	// Principal mapping rules are regular expressions, in which a $ starts no placeholder.
-	hasPlaceholder := placeholder.MatchString(raw) && !holdsRules(s.name)
+	hasPlaceholder := placeholder.MatchString(raw) && !holdsRegexps(s.name)
 	return s.typ.normalize(strings.TrimSpace(raw)), !hasPlaceholder
 }
 
@@ -35,7 +35,7 @@ func (s *carriedSetting) isWithheldByBrokers() bool {
 // comparableValueIn is like valueIn, but ok is also false if the value is invalid or has no effect.
 func (s *carriedSetting) comparableValueIn(p *Process) (value string, ok bool) {
 	value, known := s.valueIn(p)
-	return value, known && s.typ.isValid(value) && s.isEnabledIn(p)
+	return value, known && s.typ.isValid(value) && s.prerequisiteIsMetBy(p)
 }
 
 // distinctValuesIn returns the comparable values of s on the given brokers, in the brokers' order.
@@ -66,9 +66,9 @@ func (s *carriedSetting) listenerOverride(listener string) *carriedSetting {
 	return &override
 }
 
-// isEnabledIn reports whether p has enabled the prerequisite of s, or s has none. For example,
+// prerequisiteIsMetBy reports whether p has enabled the prerequisite of s, or s has none. For example,
 // super.users has no effect without an authorizer.
-func (s *carriedSetting) isEnabledIn(p *Process) bool {
+func (s *carriedSetting) prerequisiteIsMetBy(p *Process) bool {
 	if s.prerequisite == "" {
 		return true
 	}
@@ -78,14 +78,14 @@ func (s *carriedSetting) isEnabledIn(p *Process) bool {
 
 // isReadBy reports whether p is a KRaft node that reads s from its file. A node may have both roles.
 func (s *carriedSetting) isReadBy(p *Process) bool {
-	if p.isController() && s.readers&byControllers != 0 {
+	if p.isController() && s.readBy&kraftControllerNodes != 0 {
 		if strings.HasPrefix(s.name, "zookeeper.") {
 			return p.hasMigrationFlag() // a controller connects to ZooKeeper only during the migration
 		}
 		return true
 	}
 
-	if p.hasBrokerRole() && s.readers&byKRaftBrokers != 0 {
+	if p.hasBrokerRole() && s.readBy&kraftBrokerNodes != 0 {
 		if s.name == "default.replication.factor" || s.name == "num.partitions" {
 			// A broker applies these defaults only to the topics that it creates automatically.
 			autoCreate, _ := mustFindCarriedSetting(autoCreateSetting).valueIn(p)

@@ -15,12 +15,12 @@ import (
 // settings need those IDs, and drop any earlier findings that the settings disprove.
 type checker struct {
 	// The cluster.
-	snapshot *state.Snapshot
-	cluster  *state.Cluster
-	view     *model.View
-	audit    *rules.Checker  // finds problems that exist even without a migration
-	deleting map[string]bool // topics that are marked for deletion
-	begun    bool            // a KRaft controller has taken over; see hasMigrationBegun
+	snapshot       *state.Snapshot
+	cluster        *state.Cluster
+	view           *model.View
+	audit          *rules.Checker  // finds problems that exist even without a migration
+	deleting       map[string]bool // topics that are marked for deletion
+	migrationBegun bool            // a KRaft controller has taken over; see hasMigrationBegun
 
 	// Facts that one check collects for later ones.
 	orphans    map[string]bool // topics for which only a config exists
@@ -73,7 +73,7 @@ func newChecker(snapshot *state.Snapshot) *checker {
 		takenIDs:   map[int32]bool{},
 		addedOnce:  map[string]bool{},
 	}
-	c.begun = c.hasMigrationBegun()
+	c.migrationBegun = c.hasMigrationBegun()
 	for t := range cluster.Topics() {
 		c.deleting[t.Name] = t.Deleting
 	}
@@ -89,7 +89,7 @@ func (c *checker) hasMigrationBegun() bool {
 }
 
 // isInDualWrite reports whether a KRaft controller has copied the metadata, and keeps ZooKeeper up to date.
-func (c *checker) isInDualWrite() bool { return c.begun && c.cluster.Config().DualWrite }
+func (c *checker) isInDualWrite() bool { return c.migrationBegun && c.cluster.Config().DualWrite }
 
 // addNotChecked adds an entry to Report.NotChecked, unless it is there already.
 func (c *checker) addNotChecked(what string) {
@@ -121,7 +121,7 @@ func (c *checker) warnBeforeElections() {
 		isBeingDeleted := f.stage == writingBackTopics
 		return slices.Contains(kindsEndangeredByElection, f.Kind) && !isBeingDeleted
 	}
-	if c.begun || !slices.ContainsFunc(c.findings, isDamagedTopic) {
+	if c.migrationBegun || !slices.ContainsFunc(c.findings, isDamagedTopic) {
 		return
 	}
 

@@ -156,7 +156,7 @@ func (c *checker) compareListenerPrincipals(p *Process, currentBrokers []*Proces
 
 	for _, name := range principalSettings {
 		s := mustFindCarriedSetting(name)
-		if !s.isEnabledIn(p) {
+		if !s.prerequisiteIsMetBy(p) {
 			continue
 		}
 		for _, listener := range p.listenerNames(listenersSetting) {

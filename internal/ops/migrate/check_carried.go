@@ -97,13 +97,13 @@ func (c *checker) checkCarriedSettingsOf(p *Process, currentBrokers []*Process, 
 		if s.name == authorizerSetting {
 			continue // checkAuthorizer has compared it
 		}
-		if s.isReadBy(p) && s.isEnabledIn(p) {
+		if s.isReadBy(p) && s.prerequisiteIsMetBy(p) {
 			c.compareSetting(s, p, currentBrokers)
 		}
 	}
 
 	c.checkZooKeeperTLS(p, currentBrokers)
-	c.checkProtocolsKept(p, currentBrokers)
+	c.checkProtocolsUnchanged(p, currentBrokers)
 	if p.isKRaftBroker() && p.FromFile {
 		c.compareBrokerFiles(p, all)
 	}
@@ -122,7 +122,7 @@ func (c *checker) checkValueTypes(file *Process) {
 		if s.name == allowEveryoneSetting {
 			continue // KafkaConfig doesn't validate it
 		}
-		if s.name == superUsersSetting && !s.isEnabledIn(file) {
+		if s.name == superUsersSetting && !s.prerequisiteIsMetBy(file) {
 			continue // only an authorizer parses it, and the file has none
 		}
 
@@ -219,7 +219,7 @@ func (c *checker) addCarriedDifference(s *carriedSetting, p *Process, why, fix s
 // brokers. It gives the reason for the last such broker.
 func (c *checker) addBrokerValueNotChecked(s *carriedSetting, brokers []*Process) {
 	for _, broker := range slices.Backward(brokers) {
-		if _, known := s.valueIn(broker); known || !s.isEnabledIn(broker) {
+		if _, known := s.valueIn(broker); known || !s.prerequisiteIsMetBy(broker) {
 			continue
 		}
 

@@ -10,7 +10,7 @@ func (c *checker) suggestControllerSettings(brokers []*Process) {
 	var lines []string
 	for i := range carriedSettings {
 		s := &carriedSettings[i]
-		readByControllers := s.readers&byControllers != 0
+		readByControllers := s.readBy&kraftControllerNodes != 0
 		if !readByControllers || c.hasClusterDefault(s.name) {
 			continue // the migration copies a cluster-wide default, which overrides the file
 		}

@@ -106,7 +106,7 @@ func TestSuggestedFixesMakeFilesAgree(t *testing.T) {
 		broker := &files[0]
 		controller := &files[1]
 		for _, setting := range settings {
-			if setting.readers&byControllers == 0 || !setting.isEnabledIn(broker) {
+			if setting.readBy&kraftControllerNodes == 0 || !setting.prerequisiteIsMetBy(broker) {
 				continue
 			}
 			got, _ := setting.valueIn(controller)

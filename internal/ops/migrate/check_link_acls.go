@@ -114,7 +114,7 @@ func (c *checker) serverAuthorizes(l link, user string) bool {
 	switch {
 	case l.server.isController() && l.client.isController():
 		return false // only super users may vote
-	case l.server.isController() && l.client.isZooKeeperBroker() && !c.begun:
+	case l.server.isController() && l.client.isZooKeeperBroker() && !c.migrationBegun:
 		return allowIfNoACL // a controller has no ACLs before the migration, which copies them
 	}
 
@@ -146,7 +146,7 @@ func (c *checker) clusterResourceACLs() (acls []security.Rule, readable bool) {
 		var list struct {
 			ACLs []struct{ Principal, PermissionType, Operation string }
 		}
-		_ = json.Unmarshal(z.Data, &list) // checkACL reports the error
+		_ = json.Unmarshal(z.Data, &list) // checkKafkaACL reports the error
 		for _, entry := range list.ACLs {
 			acls = append(acls, security.Rule{
 				Principal: entry.Principal,

@@ -98,9 +98,9 @@ func (c *checker) compareProtocolWithController(p, controller *Process, listener
 	f.Fix = fmt.Sprintf("Give %s the same protocol in listener.security.protocol.map of both.", listener)
 }
 
-// checkProtocolsKept checks that a broker's file doesn't change the security protocol of any
+// checkProtocolsUnchanged checks that a broker's file doesn't change the security protocol of any
 // listener. The current brokers are those whose settings are in effect today.
-func (c *checker) checkProtocolsKept(p *Process, currentBrokers []*Process) {
+func (c *checker) checkProtocolsUnchanged(p *Process, currentBrokers []*Process) {
 	if !p.FromFile || p.isController() {
 		return
 	}

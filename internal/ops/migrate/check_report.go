@@ -22,8 +22,8 @@ type Report struct {
 	uncheckedLogins string // the NotChecked entry shown next to the verdict, if any
 }
 
-// kafkasOwnCheck is the NotChecked entry for the many rules of KafkaConfig that kstate doesn't repeat.
-const kafkasOwnCheck = "whether Kafka accepts all other settings. To have Kafka check a file, run kafka-storage.sh info --config FILE"
+// notCheckedOtherSettings is the NotChecked entry for the many rules of KafkaConfig that kstate doesn't repeat.
+const notCheckedOtherSettings = "whether Kafka accepts all other settings. To have Kafka check a file, run kafka-storage.sh info --config FILE"
 
 // report returns the results of all checks.
 func (c *checker) report(inputs Inputs) *Report {
@@ -33,7 +33,7 @@ func (c *checker) report(inputs Inputs) *Report {
 	outcome := predictOutcome(c.findings)
 	var onlyIf []string
 	if outcome == GoesThrough {
-		onlyIf = conditionsOf(c.findings, hasFiles)
+		onlyIf = unverifiedConditions(c.findings, hasFiles)
 	}
 
 	notChecked := c.notChecked
@@ -42,13 +42,13 @@ func (c *checker) report(inputs Inputs) *Report {
 		notChecked = append(notChecked, logins)
 	}
 	if hasFiles {
-		notChecked = append(notChecked, kafkasOwnCheck)
+		notChecked = append(notChecked, notCheckedOtherSettings)
 	}
 
 	return &Report{
 		Outcome:         outcome,
 		OnlyIf:          onlyIf,
-		Begun:           c.begun,
+		Begun:           c.migrationBegun,
 		DualWrite:       c.isInDualWrite(),
 		Findings:        c.findings,
 		Controllers:     c.freeControllerIDs(),

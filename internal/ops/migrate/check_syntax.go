@@ -18,7 +18,7 @@ import (
 // The settings that an operator has to write for a migration.
 const (
 	rolesSetting               = "process.roles"
-	flagSetting                = "zookeeper.metadata.migration.enable" // the "migration flag"
+	migrationFlagSetting       = "zookeeper.metadata.migration.enable" // the "migration flag"
 	votersSetting              = "controller.quorum.voters"
 	quorumBootstrapSetting     = "controller.quorum.bootstrap.servers"
 	controllerListenersSetting = "controller.listener.names"
@@ -42,7 +42,7 @@ var nodeSettings = []nodeSetting{
 	{name: rolesSetting, syntax: rolesSyntax},
 	{name: "node.id", syntax: idSyntax, requiredIf: (*Process).isKRaft, alternative: "broker.id"},
 	{name: "broker.id", syntax: idSyntax, requiredIf: (*Process).isHybridBroker, alternative: "node.id"},
-	{name: flagSetting, syntax: booleanSyntax},
+	{name: migrationFlagSetting, syntax: booleanSyntax},
 	{name: config.ZooKeeperConnect, syntax: zooKeeperConnectSyntax, requiredIf: (*Process).usesZooKeeper},
 	{name: config.SetACL, syntax: booleanSyntax},
 	{name: votersSetting, syntax: votersSyntax, requiredIf: (*Process).usesQuorum, alternative: quorumBootstrapSetting},

@@ -26,8 +26,8 @@ func TestCheckValidatesFileLikeKafka(t *testing.T) {
 		{
 			name:        "byte order mark before a setting",
 			file:        hybridFile,
-			remove:      flagSetting,
-			firstLine:   "\ufeff" + flagSetting + "=true",
+			remove:      migrationFlagSetting,
+			firstLine:   "\ufeff" + migrationFlagSetting + "=true",
 			wantOutcome: Waits,
 			want:        []string{"line 1 has a byte order mark"},
 		},
@@ -223,7 +223,7 @@ func mustParseFile(t *testing.T, firstLine string, settings map[string]string) [
 	if err != nil {
 		t.Fatal(err)
 	}
-	processes, err := ProcessesOf("F", parsed)
+	processes, err := ProcessesInFile("F", parsed)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -231,7 +231,7 @@ func mustParseFile(t *testing.T, firstLine string, settings map[string]string) [
 }
 
 func TestProcessesOfRejectsSettingsFromBrokerLog(t *testing.T) {
-	_, err := ProcessesOf("F", []config.Process{{Values: hybridFile, Form: config.BrokersLog}})
+	_, err := ProcessesInFile("F", []config.Process{{Values: hybridFile, Form: config.BrokersLog}})
 	if want := "KafkaConfig values"; err == nil || !strings.Contains(err.Error(), want) {
 		t.Errorf("ProcessesOf error = %v, want one that mentions %q", err, want)
 	}
@@ -246,7 +246,7 @@ func TestProcessesOfRejectsUnrecognizedFile(t *testing.T) {
 	}
 	for name, values := range tests {
 		t.Run(name, func(t *testing.T) {
-			if _, err := ProcessesOf("file", []config.Process{{Values: values}}); err == nil {
+			if _, err := ProcessesInFile("file", []config.Process{{Values: values}}); err == nil {
 				t.Errorf("ProcessesOf(%v) succeeded, want an error", values)
 			}
 		})

@@ -85,7 +85,7 @@ func (c *checker) kraftControllerInZnode() (owner znode.ControllerRegistration, 
 // checkControllerEpochZnode checks that /controller_epoch holds an epoch. Unless a KRaft controller
 // has taken over, that must be at least the controller epoch in each partition's state.
 func (c *checker) checkControllerEpochZnode() {
-	if c.isHidden(znode.ControllerEpochPath) {
+	if c.readFailed(znode.ControllerEpochPath) {
 		return // kstate couldn't read it
 	}
 
@@ -104,7 +104,7 @@ func (c *checker) checkControllerEpochZnode() {
 }
 
 func (c *checker) checkClusterIDZnode() {
-	if c.isHidden(znode.ClusterIDPath) {
+	if c.readFailed(znode.ClusterIDPath) {
 		return // kstate couldn't read it
 	}
 
@@ -120,9 +120,9 @@ func (c *checker) znodeParseError(path string) (state.ZnodeError, bool) {
 	return znodeErr, ok && !znodeErr.ReadFailed
 }
 
-// maxStaticID is the highest ID that a broker can have in its server.properties, unless
+// defaultReservedMaxID is the highest ID that a broker can have in its server.properties, unless
 // reserved.broker.max.id is set. Kafka generates the higher IDs.
-const maxStaticID = 1000
+const defaultReservedMaxID = 1000
 
 // checkRegistrations checks the znodes below /brokers/ids, and records their IDs in c.registered
 // and c.takenIDs.
@@ -137,7 +137,7 @@ func (c *checker) checkRegistrations() {
 		c.checkBrokerRegistration(id, &z)
 	}
 
-	if len(c.registered) == 0 && !c.isHidden(znode.BrokerIDsPath) {
+	if len(c.registered) == 0 && !c.readFailed(znode.BrokerIDsPath) {
 		c.add("no-broker-registered", znode.BrokerIDsPath)
 	}
 }
@@ -146,7 +146,7 @@ func (c *checker) checkRegistrations() {
 // listener, on which a KRaft controller will connect to it.
 func (c *checker) checkBrokerRegistration(id int32, z *model.Znode) {
 	broker := strconv.Itoa(int(id))
-	if id > maxStaticID {
+	if id > defaultReservedMaxID {
 		c.add("generated-broker-id", broker)
 	}
 	if z.Err != "" {

@@ -71,7 +71,7 @@ func (c *checker) checkPartitions(t *model.Topic, audited auditedPartitions) {
 // isn't a state, or if there are no replicas.
 func (c *checker) checkPartitionWithoutState(tp model.TopicPartition, audited auditedPartitions) {
 	path := znode.TopicPartitionStatePath(tp)
-	if c.isHidden(path) {
+	if c.readFailed(path) {
 		return // kstate can't read the znode, which may well be valid
 	}
 
@@ -129,7 +129,7 @@ func (c *checker) brokersOfCopiedTopics() map[int32]bool {
 // checkMissingBrokers reports the needed brokers that aren't registered. The KRaft controllers would
 // wait for them.
 func (c *checker) checkMissingBrokers(needed map[int32]bool) {
-	if c.isHidden(znode.BrokerIDsPath) {
+	if c.readFailed(znode.BrokerIDsPath) {
 		return // kstate can't list the registrations
 	}
 	for _, id := range c.audit.Unregistered() {

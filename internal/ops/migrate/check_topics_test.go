@@ -87,13 +87,13 @@ func TestCheckTopicZnodes(t *testing.T) {
 		{
 			name:         "partition has no replicas and its state is not JSON",
 			changes:      []string{"/brokers/topics/t" + topicData(`"0":[]`, idOfT), statesOfT + "0/state lost"},
-			wantOutcome:  StopsControl,
+			wantOutcome:  StopsControllers,
 			wantFindings: []string{"assignment-empty t-0"},
 		},
 		{
 			name:         "state is a JSON list",
 			changes:      []string{statesOfT + "0/state []"},
-			wantOutcome:  StopsControl,
+			wantOutcome:  StopsControllers,
 			wantFindings: []string{"state-znode-unreadable t-0"},
 		},
 		{
@@ -200,13 +200,13 @@ func TestCheckQuotasAndUsers(t *testing.T) {
 		{
 			name:         "SCRAM credential for a user's client",
 			changes:      []string{"/config/users/a/clients/b" + configData(scram)},
-			wantOutcome:  StopsControl,
+			wantOutcome:  StopsControllers,
 			wantFindings: []string{"quota-not-a-number /config/users/a/clients/b"},
 		},
 		{
 			name:         "valid credential next to an invalid quota",
 			changes:      []string{"/config/users/a" + configData(scram+`,"color":"blue"`)},
-			wantOutcome:  StopsControl,
+			wantOutcome:  StopsControllers,
 			wantFindings: []string{"quota-not-a-number /config/users/a"},
 		},
 		{
@@ -217,7 +217,7 @@ func TestCheckQuotasAndUsers(t *testing.T) {
 		{
 			name:         "name ends in a percent sign",
 			changes:      []string{"/config/clients/50%"},
-			wantOutcome:  StopsControl,
+			wantOutcome:  StopsControllers,
 			wantFindings: []string{"name-not-encoded /config/clients/50%"},
 		},
 		{

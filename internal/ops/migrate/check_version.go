@@ -29,7 +29,7 @@ func (c *checker) checkProtocolVersion(p *Process) {
 	case version < model.IBP_3_7_IV2 && len(logDirs) > 1:
 		why := fmt.Sprintf("%s, but 3.7-IV2 is needed with several log directories", version)
 		c.add("protocol-too-old", p.Name).because(why)
-	case version < model.IBP_3_9_IV0 && !c.begun:
+	case version < model.IBP_3_9_IV0 && !c.migrationBegun:
 		// The controllers must be formatted with this older version. Once the migration has begun,
 		// they already are.
 		c.addOnce("protocol-below-release", releaseVersion(version))

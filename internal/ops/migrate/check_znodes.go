@@ -27,8 +27,8 @@ func (c *checker) checkOtherZnodes() {
 		case znode.DelegationTokenKind:
 			c.checkDelegationToken(z)
 		case znode.ACLKind:
-			c.checkACL(z, znode.ACLPath)
-			c.checkACL(z, znode.PrefixedACLPath)
+			c.checkKafkaACL(z, znode.ACLPath)
+			c.checkKafkaACL(z, znode.PrefixedACLPath)
 		}
 	}
 }
@@ -76,9 +76,9 @@ func (c *checker) checkDelegationToken(z model.Znode) {
 	}
 }
 
-// checkACL checks z if it is below root, which holds either the literal or the prefixed ACLs.
+// checkKafkaACL checks z if it is below root, which holds either the literal or the prefixed ACLs.
 // There, ROOT/TYPE stands for a resource type, and ROOT/TYPE/NAME has the ACLs of one resource.
-func (c *checker) checkACL(z model.Znode, root string) {
+func (c *checker) checkKafkaACL(z model.Znode, root string) {
 	relativePath, isBelowRoot := strings.CutPrefix(z.Path, root+"/")
 	if !isBelowRoot {
 		return
@@ -107,8 +107,8 @@ func decodeProblem(err error) string {
 	return err.Error()
 }
 
-// isHidden reports whether kstate can't know what a znode contains or whether it exists.
-func (c *checker) isHidden(path string) bool {
+// readFailed reports whether kstate can't know what a znode contains or whether it exists.
+func (c *checker) readFailed(path string) bool {
 	if znodeErr, ok := c.cluster.ZnodeError(path); ok {
 		return znodeErr.ReadFailed
 	}

@@ -103,7 +103,7 @@ func TestCheckZnodesNeededForTakeover(t *testing.T) {
 		{
 			name:        "old KRaft epoch only delays a later fault",
 			changes:     []string{kraftEpoch5, "/config/users/a" + configData(`"producer_byte_rate":"x"`)},
-			wantOutcome: StopsControl,
+			wantOutcome: StopsControllers,
 			wantFindings: []string{
 				"kraft-controller-epoch-too-high /controller",
 				"quota-not-a-number /config/users/a",
@@ -194,13 +194,13 @@ func TestCheckOtherZnodes(t *testing.T) {
 		{
 			name:         "producer ID block with empty data",
 			changes:      []string{"/latest_producer_id_block "},
-			wantOutcome:  StopsControl,
+			wantOutcome:  StopsControllers,
 			wantFindings: []string{"producer-id-block-malformed /latest_producer_id_block"},
 		},
 		{
 			name:         "malformed prefixed ACL",
 			changes:      []string{`/kafka-acl-extended/prefixed/Group/g {"version":1,"acls":[{}]}`},
-			wantOutcome:  StopsControl,
+			wantOutcome:  StopsControllers,
 			wantFindings: []string{"acl-malformed /kafka-acl-extended/prefixed/Group/g"},
 		},
 		{

@@ -34,7 +34,7 @@ func TestControllersOfAnotherClusterAreDetected(t *testing.T) {
 		wantShownID   string
 	}{
 		{name: "controller reveals its cluster ID", wantShownID: "theirs"},
-		{name: "controller hides it", describeError: kerr.ClusterAuthorizationFailed.Code, wantShownID: hiddenID},
+		{name: "controller hides it", describeError: kerr.ClusterAuthorizationFailed.Code, wantShownID: hiddenClusterID},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -52,7 +52,7 @@ func testControllerOfSameCluster(t *testing.T, controller string) {
 	seen := observeBeforeTakeover(t, controller, "theirs")
 
 	status := statusOnOneLine(t, StatusOf(seen))
-	rollbackObstacle := Back(seen).Obstacle
+	rollbackObstacle := RollbackFacts(seen).Obstacle
 
 	checkContains(t, status, "The new controllers wait until all brokers are ready")
 	checkAbsent(t, status, "another cluster id")
@@ -64,7 +64,7 @@ func testForeignControllerIsLeftAlone(t *testing.T, controller, wantShownID stri
 	seen := observeBeforeTakeover(t, controller, "ours")
 
 	status := statusOnOneLine(t, StatusOf(seen))
-	rollbackObstacle := Back(seen).Obstacle
+	rollbackObstacle := RollbackFacts(seen).Obstacle
 
 	texttest.CheckInOrder(t, status,
 		"controller 3001 at "+controller+" has another cluster id ("+wantShownID+") than ZooKeeper (ours)",

@@ -10,16 +10,16 @@ import (
 // dangerText tells the operator what harm d does to this cluster, and what to do about it.
 func (st *Status) dangerText(d Danger) string {
 	switch d {
-	case LeftBehind:
+	case MigrationLeftBehind:
 		return "/migration was left behind by an earlier migration. " +
 			"The next one would copy nothing, and delete all topics. " +
 			"Run kstate migrate back --clean before you start it"
 	case CopySkipped:
 		return "Nothing was copied from ZooKeeper, and all topics are about to be deleted there. " +
 			"Stop the KRaft controllers now, then run kstate migrate back"
-	case EpochAbove:
+	case StateEpochAbove:
 		return st.stateEpochAboveText()
-	case CutOff:
+	case BrokerCutOff:
 		return st.brokerCutOffText()
 	case QuorumLost:
 		return st.quorumLostText()
@@ -66,7 +66,7 @@ func (st *Status) quorumLostText() string {
 }
 
 func (st *Status) flagMissingText() string {
-	controllers := st.Controllers.where(Controller.lacksFlag)
+	controllers := st.Controllers.where(Controller.lacksMigrationFlag)
 	return text.Pluralf(len(controllers),
 		"The next failover may finalize the migration, and cut off %s: %s has no migration flag",
 		"The next failover may finalize the migration, and cut off %s: %s have no migration flag",

@@ -12,20 +12,20 @@ import (
 type Danger string
 
 const (
-	// LeftBehind means that /migration remains from an earlier migration. The next one would copy
+	// MigrationLeftBehind means that /migration remains from an earlier migration. The next one would copy
 	// nothing, and delete all topics.
-	LeftBehind = Danger(rules.MigrationLeftBehind)
+	MigrationLeftBehind = Danger(rules.MigrationLeftBehind)
 
 	// CopySkipped means that this migration has copied nothing to KRaft, and deletes all topics.
 	CopySkipped = Danger(rules.CopySkipped)
 
-	// EpochAbove means that some partition states have a higher controller epoch than the present or
+	// StateEpochAbove means that some partition states have a higher controller epoch than the present or
 	// next controller in ZooKeeper mode, which therefore can't change them (KAFKA-20488).
-	EpochAbove = Danger(rules.StateEpochAbove)
+	StateEpochAbove = Danger(rules.StateEpochAbove)
 
-	// CutOff means that a broker in ZooKeeper mode gets no updates from the finalized cluster
+	// BrokerCutOff means that a broker in ZooKeeper mode gets no updates from the finalized cluster
 	// (KAFKA-20960).
-	CutOff = Danger(rules.BrokerCutOff)
+	BrokerCutOff = Danger(rules.BrokerCutOff)
 
 	// QuorumLost means that no KRaft controller is active.
 	QuorumLost = Danger(rules.KRaftQuorumLost)
@@ -43,24 +43,26 @@ const (
 )
 
 // Urgent reports whether d is causing harm now or could at any moment.
-func (d Danger) Urgent() bool { return d != LeftBehind && d != EpochAbove }
+func (d Danger) Urgent() bool { return d != MigrationLeftBehind && d != StateEpochAbove }
 
-// Lasts reports whether d is a danger that waiting won't resolve.
-func (d Danger) Lasts() bool { return d == CopySkipped || d == Stalled || d == MetadataUndelivered }
+// Persistent reports whether d is a danger that waiting won't resolve.
+func (d Danger) Persistent() bool {
+	return d == CopySkipped || d == Stalled || d == MetadataUndelivered
+}
 
 // Problems returns the dangers that the operator must act on.
 func (st *Status) Problems() []Danger {
 	return slices.DeleteFunc(slices.Clone(st.Dangers), st.isInformational)
 }
 
-// isInformational reports whether d needs no action at present. That applies only to EpochAbove while
+// isInformational reports whether d needs no action at present. That applies only to StateEpochAbove while
 // the KRaft controllers run, because the epoch matters only after a rollback.
 func (st *Status) isInformational(d Danger) bool {
-	if d != EpochAbove {
+	if d != StateEpochAbove {
 		return false
 	}
 	hasTakenOver := st.znodes.kraftOwnsController
-	return st.Is(DualWrite) || (hasTakenOver && st.Controllers.has(Controller.runs))
+	return st.Is(DualWrite) || (hasTakenOver && st.Controllers.has(Controller.isRunning))
 }
 
 // findDangers adds the dangers that a single observation proves. The others, such as Stalled, count
@@ -80,10 +82,10 @@ func (b *statusBuilder) findDangers() {
 		b.addDanger(FlagMissing)
 	}
 	if !seemsFinalized && rules.HasStateEpochAboveController(b.Cluster) {
-		b.addDanger(EpochAbove)
+		b.addDanger(StateEpochAbove)
 	}
 	if seemsFinalized && hasZooKeeperBrokers {
-		b.addDanger(CutOff)
+		b.addDanger(BrokerCutOff)
 	}
 }
 
@@ -94,14 +96,14 @@ func (b *statusBuilder) addDanger(d Danger) { b.status.Dangers = append(b.status
 func (b *statusBuilder) failoverMayFinalize() bool {
 	mayHaveEnded := b.mayBe(Finalized) || b.status.nodes.finalization != noFinalizationSeen
 	isUnderWay := b.kraftOwnsController() && !mayHaveEnded
-	return isUnderWay && b.status.Controllers.has(Controller.lacksFlag)
+	return isUnderWay && b.status.Controllers.has(Controller.lacksMigrationFlag)
 }
 
 // checkSkippedCopy is called if /migration says that the metadata has been copied, which makes KRaft
 // controllers skip the copy. That is a danger unless the present quorum has made the copy itself.
 func (b *statusBuilder) checkSkippedCopy() {
 	if !b.kraftOwnsController() {
-		b.addDanger(LeftBehind)
+		b.addDanger(MigrationLeftBehind)
 		return
 	}
 

@@ -1,5 +1,5 @@
 // Package migrate analyzes migrations from ZooKeeper to KRaft. [Check] predicts a migration's
-// outcome before it starts, [StatusOf] reports its progress, and [Back] determines whether it can
+// outcome before it starts, [StatusOf] reports its progress, and [RollbackFacts] determines whether it can
 // be rolled back.
 //
 // Check's rules follow how Kafka 3.9.2 handles each znode. The new controllers wait for the

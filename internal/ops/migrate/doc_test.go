@@ -50,7 +50,7 @@ func checkDocTable(t *testing.T, section, table string) {
 }
 
 func settingsTable() string {
-	neededBy := map[readers]string{byControllers: "controllers", byKRaftBrokers: "brokers", byBoth: "both"}
+	neededBy := map[kraftRoles]string{kraftControllerNodes: "controllers", kraftBrokerNodes: "brokers", allKRaftNodes: "both"}
 
 	var b strings.Builder
 	b.WriteString("| setting | Kafka's default | needed by | controls |\n|---|---|---|---|\n")
@@ -60,7 +60,7 @@ func settingsTable() string {
 			withoutJavaPackage := s.kafkaDefault[strings.LastIndex(s.kafkaDefault, ".")+1:]
 			kafkaDefault = "`" + withoutJavaPackage + "`"
 		}
-		fmt.Fprintf(&b, "| `%s` | %s | %s | %s |\n", s.name, kafkaDefault, neededBy[s.readers], s.effect)
+		fmt.Fprintf(&b, "| `%s` | %s | %s | %s |\n", s.name, kafkaDefault, neededBy[s.readBy], s.effect)
 	}
 	return b.String()
 }

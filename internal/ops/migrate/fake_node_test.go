@@ -148,7 +148,7 @@ func brokersAt(addresses ...string) []kmsg.MetadataResponseBroker {
 // migrationStateBatch returns a batch of the metadata log that records a migration's new state.
 func migrationStateBatch(offset int64, migrationState byte) []byte {
 	// The frame version, the record's type and version, its only field, and no tagged fields.
-	return batchWithRecord(offset, []byte{1, migrationRecord, 0, migrationState, 0})
+	return batchWithRecord(offset, []byte{1, typeZkMigrationState, 0, migrationState, 0})
 }
 
 // noOpBatch returns a batch of the metadata log with a NoOpRecord.

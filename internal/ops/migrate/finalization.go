@@ -55,7 +55,7 @@ func (b *statusBuilder) znodesAllowFinalization() bool {
 	}
 
 	// If the two znodes are unreadable or contradict each other, they fit several phases.
-	return b.znodesUnclear && slices.Contains(b.phasesByUnclearZnodes(), Finalized)
+	return b.znodesUnclear && slices.Contains(b.phasesFromUnclearZnodes(), Finalized)
 }
 
 // seemsFinalized reports whether the migration is certainly or probably finalized.

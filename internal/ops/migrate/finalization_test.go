@@ -58,7 +58,7 @@ func observeFlaglessLeader(t *testing.T, brokerMode Mode, records ...metadataRec
 
 // registered returns the start of a RegisterBrokerRecord of version 3.
 func registered(broker uint32, mode Mode) metadataRecord {
-	record := binary.BigEndian.AppendUint32([]byte{1, registerBrokerRecord, 3}, broker)
+	record := binary.BigEndian.AppendUint32([]byte{1, typeRegisterBroker, 3}, broker)
 	if mode == KRaftMode {
 		return append(record, 0)
 	}
@@ -68,12 +68,12 @@ func registered(broker uint32, mode Mode) metadataRecord {
 // unregistered returns an UnregisterBrokerRecord.
 func unregistered(broker uint32) metadataRecord {
 	const brokerEpoch = 7
-	record := binary.BigEndian.AppendUint32([]byte{1, unregisterBrokerRecord, 0}, broker)
+	record := binary.BigEndian.AppendUint32([]byte{1, typeUnregisterBroker, 0}, broker)
 	return append(binary.BigEndian.AppendUint64(record, brokerEpoch), 0)
 }
 
 func TestStatusOfLeaderWithoutFlag(t *testing.T) {
-	finalized := metadataRecord{1, migrationRecord, 0, stateFinalized, 0}
+	finalized := metadataRecord{1, typeZkMigrationState, 0, stateFinalized, 0}
 	tests := []struct {
 		name       string
 		brokerMode Mode
@@ -133,7 +133,7 @@ func TestStatusOfLeaderWithoutFlag(t *testing.T) {
 			name:         "log is unknown, and a broker is in ZooKeeper mode",
 			brokerMode:   HybridMode,
 			wantPhases:   []Phase{DualWrite, Finalized},
-			wantDangers:  []Danger{CutOff},
+			wantDangers:  []Danger{BrokerCutOff},
 			wantText:     []string{"has no migration flag, but some brokers still run in ZooKeeper mode"},
 			wantObstacle: "may be finalized",
 		},
@@ -152,7 +152,7 @@ func TestStatusOfLeaderWithoutFlag(t *testing.T) {
 			}
 			checkVerdict(t, "Back", got.Back, new(false))
 			checkVerdict(t, "Finalize", got.Finalize, new(false))
-			checkContains(t, Back(seen).Obstacle, tt.wantObstacle)
+			checkContains(t, RollbackFacts(seen).Obstacle, tt.wantObstacle)
 
 			text := statusOnOneLine(t, got)
 			for _, want := range tt.wantText {

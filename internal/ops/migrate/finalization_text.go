@@ -39,7 +39,7 @@ func (st *Status) blockedFinalizationStep() string {
 		return "stop no broker, and " + st.restoreFlagsStep()
 	}
 	if down := st.controllersDown(); len(down) > 0 {
-		return completeQuorumStep(down)
+		return ensureControllersRunStep(down)
 	}
 
 	brokers, known := st.blockingBrokers()
@@ -69,8 +69,8 @@ func (st *Status) blockingBrokers() (ids []string, known bool) {
 	return ids, true
 }
 
-// unverifiedUnknown is the entry in Status.Unknowns, the list of what kstate couldn't determine, for a
+// unverifiedFinalizationText is the entry in Status.Unknowns, the list of what kstate couldn't determine, for a
 // finalization that it can't verify.
-const unverifiedUnknown = "whether the migration is finalized: kstate could not read the metadata log, " +
+const unverifiedFinalizationText = "whether the migration is finalized: kstate could not read the metadata log, " +
 	"which needs a login with ClusterAction, and records that no snapshot has replaced. " +
 	"Since Kafka 3.9.3, a broker that is still registered in ZooKeeper mode prevents finalizing, even if it is down"

@@ -42,7 +42,7 @@ func (c *checker) addOnce(kind, subject string) {
 // newFinding fills in a finding from the rule that defines its kind (see kinds.go).
 func (c *checker) newFinding(kind, subject string) Finding {
 	r := ruleOf(kind)
-	if c.begun { // a KRaft controller has taken over, which changes the advice
+	if c.migrationBegun { // a KRaft controller has taken over, which changes the advice
 		r = rulesAfterTakeover[kind]
 	}
 	return Finding{

@@ -55,7 +55,7 @@ func (t *tracker) poll(cluster *state.Cluster) *finding.Migration {
 		t.forgetResponses()
 	}
 
-	if !znodesShowMigration && !t.last.responses.Quorum.runs() {
+	if !znodesShowMigration && !t.last.responses.Quorum.anyIsRunning() {
 		return nil
 	}
 	return t.updateStatus(cluster).summary(t.last.whyNone)

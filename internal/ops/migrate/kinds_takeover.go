@@ -38,7 +38,7 @@ var textsAfterTakeover = []rule{
 		kind:       "kraft-controller-epoch-too-high",
 		textForOne: "%s belongs to a KRaft controller",
 		effect:     "A new quorum can't take over until its epoch is higher than that controller's.",
-		fix:        askStatus,
+		fix:        checkProgressAdvice,
 	},
 	{
 		kind:       "no-broker-registered",
@@ -53,6 +53,6 @@ var textsAfterTakeover = []rule{
 	},
 }
 
-// askStatus is the advice for an operator who checks a cluster whose migration has begun.
-const askStatus = "Check the migration's progress: kstate migrate status. " +
+// checkProgressAdvice is the advice for an operator who checks a cluster whose migration has begun.
+const checkProgressAdvice = "Check the migration's progress: kstate migrate status. " +
 	"Only if you have abandoned it, roll it back (kstate migrate back), and check again."

@@ -55,12 +55,12 @@ func (l *Leader) readLog(ctx context.Context, c *client.Client, active *Controll
 
 	// A controller finalizes the migration when it becomes active without the migration flag,
 	// zookeeper.metadata.migration.enable. That may be this leader, or any other since the last write.
-	if active.lacksFlag() || electedSinceLastWrite {
+	if active.lacksMigrationFlag() || electedSinceLastWrite {
 		l.Finalized = log.hasState(ctx, lastWritten, stateFinalized)
 	}
 
 	// Kafka declines to finalize while brokers are registered in ZooKeeper mode, so find out which.
-	declinedToFinalize := active.lacksFlag() && isFalse(l.Finalized)
+	declinedToFinalize := active.lacksMigrationFlag() && isFalse(l.Finalized)
 	if declinedToFinalize {
 		l.ZooKeeperBrokers = log.brokersInZooKeeperMode(ctx)
 	}

@@ -79,9 +79,9 @@ const (
 
 // Record types.
 const (
-	registerBrokerRecord   = 0  // Kafka: RegisterBrokerRecord
-	unregisterBrokerRecord = 1  // Kafka: UnregisterBrokerRecord
-	migrationRecord        = 21 // holds the migration's state. Kafka: ZkMigrationStateRecord
+	typeRegisterBroker   = 0  // Kafka: RegisterBrokerRecord
+	typeUnregisterBroker = 1  // Kafka: UnregisterBrokerRecord
+	typeZkMigrationState = 21 // holds the migration's state. Kafka: ZkMigrationStateRecord
 )
 
 // The states of a migration that matter here. Kafka: ZkMigrationState.
@@ -93,7 +93,7 @@ const (
 
 // migrationState returns the state of the migration that r records, or noState.
 func (r metadataRecord) migrationState() int {
-	if len(r) <= firstFieldIndex || r[recordTypeIndex] != migrationRecord {
+	if len(r) <= firstFieldIndex || r[recordTypeIndex] != typeZkMigrationState {
 		return noState
 	}
 	return int(r[firstFieldIndex])
@@ -119,10 +119,10 @@ func (r metadataRecord) registrationChange() (registrationChange, bool) {
 
 	broker := int32(binary.BigEndian.Uint32(r[firstFieldIndex:]))
 	switch r[recordTypeIndex] {
-	case registerBrokerRecord:
+	case typeRegisterBroker:
 		hasMode := r[recordVersionIndex] >= firstVersionWithMode
 		return registrationChange{broker: broker, inZooKeeperMode: hasMode && r[modeIndex] != 0}, true
-	case unregisterBrokerRecord:
+	case typeUnregisterBroker:
 		return registrationChange{broker: broker}, true
 	}
 	return registrationChange{}, false

@@ -49,7 +49,7 @@ const (
 )
 
 // queryMetadataSync sets MetadataSync for each broker in ZooKeeper mode. It queries them concurrently.
-func queryMetadataSync(ctx context.Context, c *client.Client, nodes map[int32]*Node, sample *recentChanges) {
+func queryMetadataSync(ctx context.Context, c *client.Client, nodes map[int32]*Node, sample *topicSample) {
 	var wg sync.WaitGroup
 	for _, n := range nodes {
 		if n.Mode == ZooKeeperMode || n.Mode == HybridMode { // the latter is ZooKeeper mode with migration enabled
@@ -61,7 +61,7 @@ func queryMetadataSync(ctx context.Context, c *client.Client, nodes map[int32]*N
 
 // queryMetadataSyncAt determines the MetadataSync of the broker at address, by comparing its metadata
 // with a sample of the topics in ZooKeeper.
-func queryMetadataSyncAt(ctx context.Context, c *client.Client, address string, sample *recentChanges) MetadataSync {
+func queryMetadataSyncAt(ctx context.Context, c *client.Client, address string, sample *topicSample) MetadataSync {
 	ctx, cancel := context.WithTimeout(ctx, syncQueryTimeout)
 	defer cancel()
 	node, err := c.At(address)
@@ -118,7 +118,7 @@ func controllerIDVaries(ctx context.Context, node *client.Node, firstID int32) (
 
 // metadataSyncOf classifies the metadata of a broker that some KRaft controller has reached, and that
 // isn't outdated.
-func (sample *recentChanges) metadataSyncOf(metadata *kmsg.MetadataResponse) MetadataSync {
+func (sample *topicSample) metadataSyncOf(metadata *kmsg.MetadataResponse) MetadataSync {
 	switch {
 	case sample.recent.areAheadOf(metadata): // these changes are at least usualSyncDelay old
 		return SyncLagging

@@ -17,8 +17,8 @@ import (
 // takes a few topics from ZooKeeper and compares them with the broker's Metadata response. This file
 // chooses the topics and makes the comparison.
 
-// A recentChanges holds three sets of topics as ZooKeeper shows them. The sets may overlap.
-type recentChanges struct {
+// A topicSample holds three sets of topics as ZooKeeper shows them. The sets may overlap.
+type topicSample struct {
 	recent  leaderEpochs // the latest changes that a broker normally has by now
 	settled leaderEpochs // the latest changes that a broker must have by now
 
@@ -33,9 +33,9 @@ type leaderEpochs map[string]map[int32]int32
 // maxSampledTopics limits the size of each set in a recentChanges.
 const maxSampledTopics = 5
 
-// recentChangesOf chooses the topics to compare with the brokers' metadata.
-func recentChangesOf(cluster *state.Cluster) *recentChanges {
-	sample := &recentChanges{
+// sampleTopics chooses the topics to compare with the brokers' metadata.
+func sampleTopics(cluster *state.Cluster) *topicSample {
+	sample := &topicSample{
 		recent:     lastChangedTopics(cluster, usualSyncDelay),
 		settled:    lastChangedTopics(cluster, maxSyncDelay),
 		created:    leaderEpochs{},
@@ -95,14 +95,14 @@ func topicsCreatedSinceTakeover(cluster *state.Cluster) []string {
 
 // showsCreatedTopic reports whether t, an entry in a broker's metadata, shows that the broker knows one
 // of the created topics. An entry with an error, such as a denial, is no proof.
-func (sample *recentChanges) showsCreatedTopic(t kmsg.MetadataResponseTopic) bool {
+func (sample *topicSample) showsCreatedTopic(t kmsg.MetadataResponseTopic) bool {
 	return t.ErrorCode == 0 && sample.created.contains(t)
 }
 
 // hideOldIncarnations edits a broker's metadata before it is compared. If a topic was deleted and
 // created again, the broker may still list the old one, which has the same name but another ID. Such an
 // entry is changed to say that the broker doesn't know the topic.
-func (sample *recentChanges) hideOldIncarnations(metadata *kmsg.MetadataResponse) {
+func (sample *topicSample) hideOldIncarnations(metadata *kmsg.MetadataResponse) {
 	for i, t := range metadata.Topics {
 		if sample.showsCreatedTopic(t) && t.TopicID != sample.createdIDs[*t.Topic] {
 			metadata.Topics[i].ErrorCode = int16(model.ErrUnknownTopicOrPartition)

@@ -61,10 +61,10 @@ func (b *statusBuilder) hadTimeToReach(broker int32) bool {
 	return b.hasElapsedSince(maxSyncDelay, max(takenOverAt, startedAt))
 }
 
-// AgainstAStop returns the reason why the given brokers must not be stopped in dual-write mode, or "" if
+// ObjectionToStopping returns the reason why the given brokers must not be stopped in dual-write mode, or "" if
 // it is safe. It returns an error if it can't tell. It queries the remaining brokers, because ZooKeeper
 // doesn't show whether they would learn of the new leaders.
-func AgainstAStop(ctx context.Context, cluster *state.Cluster, c *client.Client, stopping []int32) (string, error) {
+func ObjectionToStopping(ctx context.Context, cluster *state.Cluster, c *client.Client, stopping []int32) (string, error) {
 	remaining, err := askOwnBrokers(ctx, c, clusterIDIn(cluster))
 	if err != nil {
 		return "", err
@@ -72,7 +72,7 @@ func AgainstAStop(ctx context.Context, cluster *state.Cluster, c *client.Client,
 	for _, id := range stopping {
 		delete(remaining, id)
 	}
-	queryMetadataSync(ctx, c, remaining, recentChangesOf(cluster))
+	queryMetadataSync(ctx, c, remaining, sampleTopics(cluster))
 
 	st := StatusOf(Observation{Cluster: cluster, Nodes: remaining})
 	if len(st.UnsyncedBrokers) > 0 {

@@ -93,7 +93,7 @@ func TestQueryMetadataSync(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			changes := &recentChanges{
+			changes := &topicSample{
 				settled: leaderEpochs{"t": {0: settledEpoch}},
 				recent:  leaderEpochs{"u": {0: recentEpoch}},
 				created: leaderEpochs{"u": {}}, // only the name counts here
@@ -132,7 +132,7 @@ func TestRecentChangesDependOnAge(t *testing.T) {
 		})
 		cluster.Tick(writtenAt+tt.age.Milliseconds(), state.DefaultTimeouts, supervised)
 
-		got := recentChangesOf(cluster)
+		got := sampleTopics(cluster)
 
 		if len(got.recent) != tt.wantRecent || len(got.settled) != tt.wantSettled {
 			t.Errorf("after %v: got %d recent and %d settled topics, want %d and %d",
@@ -142,7 +142,7 @@ func TestRecentChangesDependOnAge(t *testing.T) {
 }
 
 func TestDeniedTopicDoesNotProveSync(t *testing.T) {
-	changes := recentChangesOf(dualWriteWithNewTopic())
+	changes := sampleTopics(dualWriteWithNewTopic())
 	denied := kmsg.MetadataResponseTopic{Topic: new("t"), ErrorCode: kerr.TopicAuthorizationFailed.Code}
 
 	got := changes.metadataSyncOf(&kmsg.MetadataResponse{Topics: []kmsg.MetadataResponseTopic{denied}})
@@ -161,19 +161,19 @@ func TestBrokerThatLacksTopicIsBehind(t *testing.T) {
 	}
 }
 
-// AgainstAStop returns an objection to stopping the given brokers, or an error if it can't tell.
+// ObjectionToStopping returns an objection to stopping the given brokers, or an error if it can't tell.
 func TestStopRequiresOtherBrokersToReceiveMetadata(t *testing.T) {
 	cluster := dualWriteWithNewTopic()
 
 	t.Run("broker 2 receives it", func(t *testing.T) {
-		objection, err := AgainstAStop(t.Context(), cluster, connectToMetadataBroker(t, namesRandomBroker), []int32{1})
+		objection, err := ObjectionToStopping(t.Context(), cluster, connectToMetadataBroker(t, namesRandomBroker), []int32{1})
 		if objection != "" || err != nil {
 			t.Errorf("stopping broker 1: got %q, %v; want no objection", objection, err)
 		}
 	})
 
 	t.Run("broker 2 does not", func(t *testing.T) {
-		objection, err := AgainstAStop(t.Context(), cluster, connectToMetadataBroker(t, namesZKController), []int32{1})
+		objection, err := ObjectionToStopping(t.Context(), cluster, connectToMetadataBroker(t, namesZKController), []int32{1})
 		if err != nil {
 			t.Fatalf("stopping broker 1: %v", err)
 		}
@@ -193,10 +193,10 @@ func TestStopRequiresOtherBrokersToRespond(t *testing.T) {
 	})
 	brokers := connectToMetadataBroker(t, namesRandomBroker)
 
-	_, err := AgainstAStop(t.Context(), cluster, brokers, []int32{1})
+	_, err := ObjectionToStopping(t.Context(), cluster, brokers, []int32{1})
 	checkContains(t, fmt.Sprint(err), "cannot tell whether broker 3 hears from the KRaft controller")
 
-	objection, err := AgainstAStop(t.Context(), cluster, brokers, []int32{3})
+	objection, err := ObjectionToStopping(t.Context(), cluster, brokers, []int32{3})
 	if objection != "" || err != nil {
 		t.Errorf("stopping broker 3 itself: got %q, %v; want no objection", objection, err)
 	}
@@ -206,7 +206,7 @@ func TestUnreadableRegistrationDoesNotAllowStop(t *testing.T) {
 	cluster := dualWriteWithNewTopic()
 	cluster.Apply(model.Znode{Path: "/brokers/ids/3", Data: []byte("{"), Stat: model.Stat{EphemeralOwner: 1}})
 
-	_, err := AgainstAStop(t.Context(), cluster, connectToMetadataBroker(t, namesRandomBroker), []int32{1})
+	_, err := ObjectionToStopping(t.Context(), cluster, connectToMetadataBroker(t, namesRandomBroker), []int32{1})
 
 	checkContains(t, fmt.Sprint(err), "cannot tell whether broker 3 hears from the KRaft controller")
 }
@@ -215,7 +215,7 @@ func TestUnreadableRegistrationDoesNotAllowStop(t *testing.T) {
 func TestTopicFromBeforeTakeoverDoesNotAllowStop(t *testing.T) {
 	cluster := dualWriteWithOldTopic()
 
-	_, err := AgainstAStop(t.Context(), cluster, connectToMetadataBroker(t, namesRandomBroker), []int32{1})
+	_, err := ObjectionToStopping(t.Context(), cluster, connectToMetadataBroker(t, namesRandomBroker), []int32{1})
 
 	checkContains(t, fmt.Sprint(err), "kafka-topics.sh")
 }
@@ -229,7 +229,7 @@ func TestEarlierTopicOfSameNameDoesNotAllowStop(t *testing.T) {
 		Stat: model.Stat{Czxid: takeoverZxid + 2}, // later than its first creation
 	})
 
-	objection, err := AgainstAStop(t.Context(), cluster, connectToMetadataBroker(t, namesRandomBroker), []int32{1})
+	objection, err := ObjectionToStopping(t.Context(), cluster, connectToMetadataBroker(t, namesRandomBroker), []int32{1})
 
 	if objection == "" && err == nil {
 		t.Error("stopping broker 1 is allowed, want an objection or an error")

@@ -21,7 +21,7 @@ func (st *Status) Next() string {
 
 	// The most serious dangers come first.
 	switch {
-	case has(CopySkipped), has(LeftBehind):
+	case has(CopySkipped), has(MigrationLeftBehind):
 		// /migration is left from an earlier migration, so KRaft controllers would delete all topics.
 		// The steps below may start more of them.
 		return noStep
@@ -59,7 +59,7 @@ func (st *Status) nextWithoutDanger() string {
 	case len(rejectingLogin) > 0:
 		return repairLoginsStep(rejectingLogin, st.controllersDown())
 	case uncertain && st.reachesOnlyMinority():
-		return verifyQuorumStep(st.Controllers.where(Controller.silent))
+		return verifyQuorumStep(st.Controllers.where(Controller.isUnresponsive))
 	case st.nodes.finalization == finalizationUnverified:
 		// The operator is to check that the migration is finalized and, if so, to go on from there.
 		return fmt.Sprintf(verifyFinalizedStep, st.nextAfterFinalizing())
@@ -123,7 +123,7 @@ func (st *Status) nextWhileWaiting() string {
 func (st *Status) nextInDualWrite() string {
 	// Nothing may be restarted while another node is down.
 	if down := st.controllersDown(); len(down) > 0 {
-		return completeQuorumStep(down)
+		return ensureControllersRunStep(down)
 	}
 	if down := st.Brokers(Down); len(down) > 0 {
 		return startBrokersStep(down)
@@ -143,7 +143,7 @@ func (st *Status) nextInDualWrite() string {
 	if !*st.Finalize.Safe {
 		return noStep
 	}
-	if restarted := st.Controllers.where(Controller.lacksFlag); len(restarted) > 0 {
+	if restarted := st.Controllers.where(Controller.lacksMigrationFlag); len(restarted) > 0 {
 		return continueFinalizingStep(restarted)
 	}
 	return finalizeStep
@@ -151,12 +151,12 @@ func (st *Status) nextInDualWrite() string {
 
 // nextAfterFinalizing returns the next step towards switching ZooKeeper off.
 func (st *Status) nextAfterFinalizing() string {
-	withFlag := st.Controllers.where(Controller.hasFlag)
+	withFlag := st.Controllers.where(Controller.hasMigrationFlag)
 	if len(withFlag) == 0 {
 		return switchZooKeeperOffStep
 	}
 	if down := st.controllersDown(); len(down) > 0 {
-		return completeQuorumStep(down)
+		return ensureControllersRunStep(down)
 	}
 	return removeLastFlagsStep(withFlag)
 }
@@ -168,12 +168,12 @@ func (st *Status) controllersDown() Controllers {
 	if !reachesSome {
 		return nil
 	}
-	return st.Controllers.where(Controller.silent)
+	return st.Controllers.where(Controller.isUnresponsive)
 }
 
 // reachesOnlyMinority reports whether this host reaches some of the controllers, but not a majority.
 func (st *Status) reachesOnlyMinority() bool {
-	running := len(st.Controllers.where(Controller.runs))
+	running := len(st.Controllers.where(Controller.isRunning))
 	majority := len(st.Controllers)/2 + 1
 	return running > 0 && running < majority
 }

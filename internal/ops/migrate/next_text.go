@@ -31,7 +31,7 @@ const (
 
 // restoreQuorumStep returns the step for a quorum without an active controller.
 func (st *Status) restoreQuorumStep() string {
-	down := st.Controllers.where(Controller.silent)
+	down := st.Controllers.where(Controller.isUnresponsive)
 	if len(down) == 0 {
 		return "read the logs of the controllers: they run, but elect no leader. " +
 			"Check the network between them, their login, ssl.client.auth, and that super.users has their own users"
@@ -51,8 +51,8 @@ func verifyQuorumStep(unreachable Controllers) string {
 		unreachable)
 }
 
-// completeQuorumStep returns the step for a quorum that works, although some controllers are down.
-func completeQuorumStep(down Controllers) string {
+// ensureControllersRunStep returns the step for a quorum that works, although some controllers are down.
+func ensureControllersRunStep(down Controllers) string {
 	return text.Pluralf(len(down),
 		"see that %s runs before you restart anything else: the quorum needs a majority",
 		"see that %s run before you restart anything else: the quorum needs a majority",
@@ -63,7 +63,7 @@ func completeQuorumStep(down Controllers) string {
 func repairLoginsStep(rejecting, down Controllers) string {
 	if len(down) > 0 {
 		return fmt.Sprintf("check the keytab, JAAS file and certificates of %s, and %s",
-			rejecting, completeQuorumStep(down))
+			rejecting, ensureControllersRunStep(down))
 	}
 	return fmt.Sprintf("check the keytab, JAAS file and certificates of %s "+
 		"before you restart anything else: the quorum needs a majority", rejecting)
@@ -71,7 +71,7 @@ func repairLoginsStep(rejecting, down Controllers) string {
 
 // restoreFlagsStep returns the step that keeps a failover from finalizing the migration.
 func (st *Status) restoreFlagsStep() string {
-	return fmt.Sprintf("restart %s with the migration flag", st.Controllers.where(Controller.lacksFlag))
+	return fmt.Sprintf("restart %s with the migration flag", st.Controllers.where(Controller.lacksMigrationFlag))
 }
 
 // awaitMetadataStep returns the step for brokers whose metadata may still be on its way.

@@ -56,13 +56,13 @@ func observeNodesWith(ctx context.Context, brokers *client.Client, obs *Observat
 // verifyQuorumClusterID returns an error if some controllers answered, but all of those belong to another
 // cluster. Their responses would make this cluster's migration look finalized.
 func verifyQuorumClusterID(controllers Controllers, clusterID string) error {
-	answeredForThisCluster := func(c Controller) bool { return c.Contact == Answered && !c.isForeign() }
-	if !controllers.has(Controller.isForeign) || controllers.has(answeredForThisCluster) {
+	answeredForThisCluster := func(c Controller) bool { return c.Contact == Answered && !c.isInOtherCluster() }
+	if !controllers.has(Controller.isInOtherCluster) || controllers.has(answeredForThisCluster) {
 		return nil
 	}
 
 	// For example, "KRaft controller 3000 at host:9093 has another cluster id (a) than ZooKeeper (b)".
-	problem := controllers.mismatch(clusterID)
+	problem := controllers.clusterIDMismatchText(clusterID)
 	return source.Unknown(fmt.Errorf("%s: check %s in --properties and on the brokers", problem, votersSetting))
 }
 
@@ -78,7 +78,7 @@ type queryInputs struct {
 
 	// recentChanges holds the latest changes to topics. It is nil unless a KRaft controller is
 	// keeping ZooKeeper up to date.
-	recentChanges *recentChanges
+	recentChanges *topicSample
 }
 
 // queryInputsOf copies the queryInputs out of cluster.
@@ -90,7 +90,7 @@ func queryInputsOf(cluster *state.Cluster) queryInputs {
 		kraftOwnsController: cluster.View().KRaft,
 	}
 	if inputs.kraftOwnsController && cluster.Config().DualWrite {
-		inputs.recentChanges = recentChangesOf(cluster)
+		inputs.recentChanges = sampleTopics(cluster)
 	}
 	if z, ok := cluster.Znode(znode.MigrationPath); ok {
 		if migration, err := znode.DecodeMigration(z.Path, z.Data); err == nil {

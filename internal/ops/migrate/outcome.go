@@ -13,14 +13,14 @@ type Outcome string
 
 // The outcomes, which outcomeTexts explains.
 const (
-	GoesThrough   Outcome = "goes-through"
-	Waits         Outcome = "waits"
-	StopsControl  Outcome = "stops-controllers"
-	Stuck         Outcome = "stuck-after-copy"
-	Breaks        Outcome = "breaks-in-dual-write"
-	DeletesTopics Outcome = "deletes-topics"
-	LosesACLs     Outcome = "loses-access-control"
-	Unknown       Outcome = "unknown"
+	GoesThrough      Outcome = "goes-through"
+	Waits            Outcome = "waits"
+	StopsControllers Outcome = "stops-controllers"
+	Stuck            Outcome = "stuck-after-copy"
+	Breaks           Outcome = "breaks-in-dual-write"
+	DeletesTopics    Outcome = "deletes-topics"
+	LosesACLs        Outcome = "loses-access-control"
+	Unknown          Outcome = "unknown"
 )
 
 // outcomeTexts describes each outcome for the user.
@@ -30,7 +30,7 @@ var outcomeTexts = []struct {
 }{
 	{GoesThrough, "The migration goes through."},
 	{Waits, "The migration would never begin: the new controllers would wait, and the old one would stay in charge."},
-	{StopsControl, "The migration would leave the cluster without a controller: the new controllers would take over and then exit one after the other."},
+	{StopsControllers, "The migration would leave the cluster without a controller: the new controllers would take over and then exit one after the other."},
 	{Stuck, "The migration would get stuck halfway: the new controllers would take over, but the brokers would never hear from them."},
 	{Breaks, "The migration would seem to work, then break as soon as you restart the brokers."},
 	{LosesACLs, "The migration would switch access control off: users could do what no ACL allows."},
@@ -69,8 +69,8 @@ var outcomeByStage = [...]Outcome{
 	harmless:          GoesThrough,
 	beforeTakeover:    Waits,
 	whileEpochTooLow:  Waits,
-	copyingTopics:     StopsControl,
-	copyingRest:       StopsControl,
+	copyingTopics:     StopsControllers,
+	copyingRest:       StopsControllers,
 	writingBackTopics: Stuck,
 	deletingTopics:    DeletesTopics,
 	writingBackRest:   Stuck,
@@ -124,9 +124,9 @@ func earliestHarmfulStage(findings []Finding) stage {
 // repeats only part of Kafka's validation.
 const kafkaAcceptsFiles = "Kafka accepts these files"
 
-// conditionsOf returns the conditions of the outcome GoesThrough that kstate can't verify. Each one
+// unverifiedConditions returns the conditions of the outcome GoesThrough that kstate can't verify. Each one
 // completes the sentence "The migration would succeed only if ...".
-func conditionsOf(findings []Finding, hasFiles bool) (conditions []string) {
+func unverifiedConditions(findings []Finding, hasFiles bool) (conditions []string) {
 	if hasKind(findings, "controller-user-refused") {
 		conditions = append(conditions, "the brokers accept the controllers' user")
 	}

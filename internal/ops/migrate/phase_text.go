@@ -34,7 +34,7 @@ func (st *Status) PhaseText() string {
 		return fmt.Sprintf("%s, but %s", descriptions[0], st.unsyncedBrokersText())
 	case len(descriptions) > 1:
 		return "either " + strings.Join(descriptions, "; or ")
-	case st.Is(Waiting) && !st.Controllers.has(Controller.runs):
+	case st.Is(Waiting) && !st.Controllers.has(Controller.isRunning):
 		return "the new controllers wait until all brokers are ready, if they are still running"
 	}
 	return descriptions[0]

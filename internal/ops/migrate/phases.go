@@ -51,7 +51,7 @@ func (b *statusBuilder) possiblePhases() []Phase {
 
 	switch {
 	case b.znodesUnclear:
-		return b.dropPhasesRuledOutByQuorum(b.phasesByUnclearZnodes())
+		return b.dropPhasesRuledOutByQuorum(b.phasesFromUnclearZnodes())
 	case b.kraftOwnsController():
 		return b.phasesAfterTakeover()
 	}
@@ -61,7 +61,7 @@ func (b *statusBuilder) possiblePhases() []Phase {
 // phasesWithoutTakeover returns the possible phases if /controller belongs to a broker, or to nobody.
 func (b *statusBuilder) phasesWithoutTakeover() []Phase {
 	if b.migration == nil {
-		if b.Quorum.runs() {
+		if b.Quorum.anyIsRunning() {
 			return []Phase{Waiting} // the controllers have yet to create /migration
 		}
 		return []Phase{NotBegun, RolledBack}
@@ -72,9 +72,9 @@ func (b *statusBuilder) phasesWithoutTakeover() []Phase {
 
 	// An earlier migration has left its offset behind. New controllers may be waiting nevertheless.
 	switch {
-	case b.Quorum.Controllers.has(Controller.hasFlag):
+	case b.Quorum.Controllers.has(Controller.hasMigrationFlag):
 		return []Phase{Waiting}
-	case b.status.nodes.brokersQueried && !b.Quorum.runs():
+	case b.status.nodes.brokersQueried && !b.Quorum.anyIsRunning():
 		return []Phase{RolledBack}
 	}
 	return []Phase{RolledBack, Waiting}
@@ -106,9 +106,9 @@ func (b *statusBuilder) phasesAfterTakeover() []Phase {
 	return []Phase{WritingBack, DualWrite, Finalized}
 }
 
-// phasesByUnclearZnodes returns the phases that remain possible if one of the two znodes is unreadable,
+// phasesFromUnclearZnodes returns the phases that remain possible if one of the two znodes is unreadable,
 // or if they contradict each other. It ignores the nodes' responses.
-func (b *statusBuilder) phasesByUnclearZnodes() []Phase {
+func (b *statusBuilder) phasesFromUnclearZnodes() []Phase {
 	_, hasMigrationZnode := b.Cluster.Znode(znode.MigrationPath)
 	switch {
 	case !hasMigrationZnode && !b.kraftOwnsController():
@@ -125,7 +125,7 @@ func (b *statusBuilder) phasesByUnclearZnodes() []Phase {
 
 // dropPhasesRuledOutByQuorum removes the phases that the controllers' responses rule out, and returns the rest.
 func (b *statusBuilder) dropPhasesRuledOutByQuorum(phases []Phase) []Phase {
-	if !b.Quorum.runs() {
+	if !b.Quorum.anyIsRunning() {
 		return phases
 	}
 	return slices.DeleteFunc(phases, func(p Phase) bool {
@@ -157,7 +157,7 @@ const maxUnwrittenRecords = 2
 // metadata log much beyond the offset in /migration. After finalizing, they would soon be far ahead of it.
 func (b *statusBuilder) brokersProveUnfinalized() bool {
 	// A controller without the flag may have finalized just before the log stopped growing.
-	if b.Quorum.Controllers.has(Controller.lacksFlag) {
+	if b.Quorum.Controllers.has(Controller.lacksMigrationFlag) {
 		return false
 	}
 

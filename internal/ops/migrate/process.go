@@ -60,7 +60,7 @@ func (p *Process) isKRaftBroker() bool { return p.isKRaft() && !p.isController()
 func (p *Process) isZooKeeperBroker() bool { return !p.isKRaft() }
 
 // hasMigrationFlag reports whether p has zookeeper.metadata.migration.enable=true.
-func (p *Process) hasMigrationFlag() bool { return isOn(p.Settings, flagSetting) }
+func (p *Process) hasMigrationFlag() bool { return isOn(p.Settings, migrationFlagSetting) }
 
 // isHybridBroker reports whether p takes part in a migration, but still runs in ZooKeeper mode.
 func (p *Process) isHybridBroker() bool { return p.isZooKeeperBroker() && p.hasMigrationFlag() }

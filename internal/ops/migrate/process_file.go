@@ -14,9 +14,9 @@ import (
 // This file turns the config files that the operator passes into Processes. Such a file may be a
 // server.properties, a container's environment or a Kubernetes manifest, and may describe several nodes.
 
-// ProcessesOf returns a Process for each configuration that was parsed from the named file. It returns
+// ProcessesInFile returns a Process for each configuration that was parsed from the named file. It returns
 // an error if a configuration can't be checked reliably, for example because it contains placeholders.
-func ProcessesOf(file string, parsed []config.Process) ([]Process, error) {
+func ProcessesInFile(file string, parsed []config.Process) ([]Process, error) {
 	var processes []Process
 	for _, p := range parsed {
 		name := file
@@ -51,7 +51,7 @@ func verifyCheckable(name string, p config.Process) error {
 			"it has none of zookeeper.connect, broker.id, node.id and process.roles. %s", name, config.GiveSettings)
 	}
 
-	essentialSettings := []string{rolesSetting, "node.id", flagSetting, votersSetting, config.Protocol}
+	essentialSettings := []string{rolesSetting, "node.id", migrationFlagSetting, votersSetting, config.Protocol}
 	for _, setting := range essentialSettings {
 		value := p.Values[setting]
 		if placeholder.MatchString(value) || strings.ContainsAny(value, `"'`) {
@@ -78,7 +78,7 @@ func isTemplate(settings map[string]string) bool {
 		}
 
 		// A password or a regular expression may look like a placeholder without being one.
-		isPlainValue := isNonSecret(name) && !holdsRules(name)
+		isPlainValue := isNonSecret(name) && !holdsRegexps(name)
 		if isPlainValue && placeholder.MatchString(value) {
 			return true
 		}
@@ -86,8 +86,8 @@ func isTemplate(settings map[string]string) bool {
 	return false
 }
 
-// holdsRules reports whether a setting holds regular expressions, as ssl.principal.mapping.rules does.
-func holdsRules(name string) bool { return strings.HasSuffix(name, ".rules") }
+// holdsRegexps reports whether a setting holds regular expressions, as ssl.principal.mapping.rules does.
+func holdsRegexps(name string) bool { return strings.HasSuffix(name, ".rules") }
 
 var nonSecretSettings = znode.PlainBrokerSettings()
 

@@ -29,13 +29,15 @@ type Leader struct {
 	ZooKeeperBrokers *[]int32
 }
 
-// runs reports whether any controller is known to be running.
-func (q *Quorum) runs() bool { return q.Leader != nil || q.Controllers.has(Controller.runs) }
+// anyIsRunning reports whether any controller is known to be running.
+func (q *Quorum) anyIsRunning() bool {
+	return q.Leader != nil || q.Controllers.has(Controller.isRunning)
+}
 
 // majorityIsRunning reports whether enough controllers are known to be running to elect a leader. Those
 // that probably reject the others' login don't count.
 func (q *Quorum) majorityIsRunning() bool {
-	running := q.Controllers.where(Controller.runs)
+	running := q.Controllers.where(Controller.isRunning)
 	ableToVote := len(running) - len(q.Controllers.misconfigured())
 	return ableToVote > len(q.Controllers)/2
 }
@@ -56,13 +58,13 @@ func (q *Quorum) isFinalized() bool { return q.Leader != nil && isTrue(q.Leader.
 func (q *Quorum) leaderLacksFlag() bool {
 	for _, c := range q.Controllers {
 		if c.Active {
-			return c.lacksFlag()
+			return c.lacksMigrationFlag()
 		}
 	}
 
 	// If all of them lack the flag, it doesn't matter which one is active, as long as one is.
 	total := len(q.Controllers)
-	allLackFlag := total > 0 && len(q.Controllers.where(Controller.lacksFlag)) == total
+	allLackFlag := total > 0 && len(q.Controllers.where(Controller.lacksMigrationFlag)) == total
 	return allLackFlag && !q.Leaderless
 }
 

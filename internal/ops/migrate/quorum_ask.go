@@ -156,8 +156,8 @@ func (q *Quorum) appearsLeaderless() bool {
 	}
 
 	// A controller is unready from its start until it has followed a leader.
-	anyIsReady := q.Controllers.has(func(c Controller) bool { return c.runs() && !c.unready })
-	return q.runs() && !anyIsReady
+	anyIsReady := q.Controllers.has(func(c Controller) bool { return c.isRunning() && !c.unready })
+	return q.anyIsRunning() && !anyIsReady
 }
 
 // markForeignControllers marks the controllers that belong to another cluster than clusterID.
@@ -188,6 +188,6 @@ func markIfInOtherCluster(ctx context.Context, c *client.Client, controller *Con
 		return
 	}
 	if model.KafkaError(response.(*kmsg.FetchResponse).ErrorCode) == model.ErrInconsistentClusterID {
-		controller.foreignClusterID = hiddenID
+		controller.foreignClusterID = hiddenClusterID
 	}
 }

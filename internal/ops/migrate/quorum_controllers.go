@@ -38,21 +38,21 @@ const (
 	// unknownID replaces a node ID, for example that of a controller of which only the address is known.
 	unknownID = -1
 
-	// hiddenID is the cluster ID of a controller that rejects ZooKeeper's without revealing its own.
+	// hiddenClusterID is the cluster ID of a controller that rejects ZooKeeper's without revealing its own.
 	// It is worded for the user.
-	hiddenID = "not shown to this login"
+	hiddenClusterID = "not shown to this login"
 )
 
-// runs reports whether c is known to be running. The active controller is, even if kstate can't reach it.
-func (c Controller) runs() bool { return c.Contact != NoAnswer || c.Active }
+// isRunning reports whether c is known to be running. The active controller is, even if kstate can't reach it.
+func (c Controller) isRunning() bool { return c.Contact != NoAnswer || c.Active }
 
-func (c Controller) silent() bool    { return !c.runs() }
-func (c Controller) refuses() bool   { return c.Contact == Refused }
-func (c Controller) isForeign() bool { return c.foreignClusterID != "" }
+func (c Controller) isUnresponsive() bool   { return !c.isRunning() }
+func (c Controller) rejectsLogin() bool     { return c.Contact == Refused }
+func (c Controller) isInOtherCluster() bool { return c.foreignClusterID != "" }
 
-// hasFlag and lacksFlag are both false if the flag is unknown.
-func (c Controller) hasFlag() bool   { return isTrue(c.Flag) }
-func (c Controller) lacksFlag() bool { return isFalse(c.Flag) }
+// hasMigrationFlag and lacksMigrationFlag are both false if the flag is unknown.
+func (c Controller) hasMigrationFlag() bool   { return isTrue(c.Flag) }
+func (c Controller) lacksMigrationFlag() bool { return isFalse(c.Flag) }
 
 // name returns c's ID, or its address if the ID is unknown.
 func (c Controller) name() string {
@@ -80,7 +80,7 @@ func (cs Controllers) misconfigured() Controllers {
 	if !loginIsValid {
 		return nil
 	}
-	return cs.where(func(c Controller) bool { return c.refuses() && !c.Active })
+	return cs.where(func(c Controller) bool { return c.rejectsLogin() && !c.Active })
 }
 
 // String formats the list as, for example, "controller 3000" or "controllers 3000, 3001".
@@ -107,11 +107,11 @@ func (cs Controllers) withAddresses() string {
 	return fmt.Sprintf("%s at %s", cs, addressList)
 }
 
-// mismatch returns a sentence that names the controllers of another cluster, or "" if there are none:
+// clusterIDMismatchText returns a sentence that names the controllers of another cluster, or "" if there are none:
 //
 //	KRaft controller 3000 at host:9093 has another cluster id (a) than ZooKeeper (b)
-func (cs Controllers) mismatch(zooKeeperClusterID string) string {
-	foreign := cs.where(Controller.isForeign)
+func (cs Controllers) clusterIDMismatchText(zooKeeperClusterID string) string {
+	foreign := cs.where(Controller.isInOtherCluster)
 	if len(foreign) == 0 {
 		return ""
 	}

@@ -100,7 +100,7 @@ func (c *quorumCheck) anyControllerRuns() bool {
 
 // checkRollbackCommand checks the function Back, which decides whether "kstate migrate back" may go ahead.
 func (c *quorumCheck) checkRollbackCommand() {
-	command := Back(c.seen)
+	command := RollbackFacts(c.seen)
 	if c.anyControllerRuns() {
 		c.require(command.Obstacle != "", "an obstacle to the rollback command")
 	} else {
@@ -194,8 +194,8 @@ func TestHighKRaftEpochIsOnlyNoteInDualWrite(t *testing.T) {
 
 	status := StatusOf(seen)
 
-	if !slices.Equal(status.Dangers, []Danger{EpochAbove}) {
-		t.Errorf("Dangers = %v, want only %s", status.Dangers, EpochAbove)
+	if !slices.Equal(status.Dangers, []Danger{StateEpochAbove}) {
+		t.Errorf("Dangers = %v, want only %s", status.Dangers, StateEpochAbove)
 	}
 	if got := status.Problems(); len(got) > 0 {
 		t.Errorf("Problems() = %v, want none", got)

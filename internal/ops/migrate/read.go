@@ -51,7 +51,7 @@ func readStatusOnce(
 
 		// If there is a migration to roll back, find out whether kstate may write the znodes for that.
 		if HasTraces(obs.Cluster) {
-			obs.LacksLogin = admin.LacksWritePermission(ctx, conn, znode.ControllerEpochPath)
+			obs.LacksZooKeeperLogin = admin.LacksWritePermission(ctx, conn, znode.ControllerEpochPath)
 		}
 	} else {
 		snapshot, err := src.Snapshot(ctx, source.ControllerZnodes)
@@ -70,14 +70,14 @@ func readStatusOnce(
 	return StatusOf(obs), nil
 }
 
-// PlanBack prepares the operation that rolls a migration back to ZooKeeper mode.
-func PlanBack(a *admin.Administrator, opt admin.RollbackOptions) (*admin.Operation, error) {
+// PlanRollback prepares the operation that rolls a migration back to ZooKeeper mode.
+func PlanRollback(a *admin.Administrator, opt admin.RollbackOptions) (*admin.Operation, error) {
 	return a.Prepare(func(*admin.Planner) (*admin.Plan, error) {
 		obs, err := observeForRollback(a)
 		if err != nil {
 			return nil, err
 		}
-		return a.Planner.RollBackMigration(Back(obs), opt)
+		return a.Planner.RollBackMigration(RollbackFacts(obs), opt)
 	})
 }
 
@@ -104,8 +104,8 @@ func observeForRollback(a *admin.Administrator) (Observation, error) {
 	return obs, nil
 }
 
-// SummaryByZnodes returns the migration status for the dashboard, based only on the znodes.
-func SummaryByZnodes(cluster *state.Cluster) *finding.Migration {
+// SummaryFromZnodes returns the migration status for the dashboard, based only on the znodes.
+func SummaryFromZnodes(cluster *state.Cluster) *finding.Migration {
 	const whyNotQueried = "only real brokers can say in which mode they run"
 	return Summary(Observation{Cluster: cluster}, whyNotQueried)
 }

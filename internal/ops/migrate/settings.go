@@ -130,7 +130,7 @@ func (c *checker) checkChroot(p *Process) {
 // for the first restart, and otherwise only a warning.
 // Kafka: ClusterControlManager.registerBroker.
 func (c *checker) checkEarlyBrokerRole(p *Process, all []Process) {
-	if c.begun || !p.hasBrokerRole() {
+	if c.migrationBegun || !p.hasBrokerRole() {
 		return
 	}
 
@@ -156,10 +156,10 @@ func (c *checker) checkFlagOfController(p *Process) {
 		if isOn(p.Settings, config.SetACL) {
 			c.needsZooKeeperLogin = true
 		}
-	case c.begun: // removing the flag is how a running migration is finalized
+	case c.migrationBegun: // removing the flag is how a running migration is finalized
 		c.add("controller-finalizes", p.Name)
 	default:
-		c.addInvalidSetting(p, flagSetting, "missing: %s=true", flagSetting)
+		c.addInvalidSetting(p, migrationFlagSetting, "missing: %s=true", migrationFlagSetting)
 	}
 }
 
@@ -228,7 +228,7 @@ func (c *checker) checkZooKeeperBroker(p *Process) {
 		c.add("no-migration-flag", p.Name)
 		if p.has(controllerListenersSetting) {
 			c.addInvalidSetting(p, controllerListenersSetting,
-				"%s is set, but %s is not true", controllerListenersSetting, flagSetting)
+				"%s is set, but %s is not true", controllerListenersSetting, migrationFlagSetting)
 		}
 	}
 }
@@ -238,5 +238,5 @@ func reservedMaxID(p *Process) int {
 	if n, ok := p.intValue("reserved.broker.max.id"); ok {
 		return n
 	}
-	return maxStaticID
+	return defaultReservedMaxID
 }

@@ -47,7 +47,7 @@ func (b *statusBuilder) findStall() stall {
 	st := b.status
 
 	// The nodes' responses prove these two stalls, however little time has passed.
-	hasOtherClusterID := b.Quorum.Controllers.has(Controller.isForeign)
+	hasOtherClusterID := b.Quorum.Controllers.has(Controller.isInOtherCluster)
 	if hasOtherClusterID && !b.kraftOwnsController() {
 		return stallForeignCluster
 	}
@@ -56,7 +56,7 @@ func (b *statusBuilder) findStall() stall {
 	}
 
 	tooLittleIsKnown := !st.nodes.brokersQueried || b.znodesUnclear
-	hasStaleMigrationZnode := b.copySkipped() || slices.Contains(st.Dangers, LeftBehind)
+	hasStaleMigrationZnode := b.copySkipped() || slices.Contains(st.Dangers, MigrationLeftBehind)
 	switch {
 	case tooLittleIsKnown:
 		return noStall
@@ -96,7 +96,7 @@ func (b *statusBuilder) findStallWhileWaiting() stall {
 
 // findStallAfterTakeover looks for a stall of controllers that have taken over /controller.
 func (b *statusBuilder) findStallAfterTakeover() stall {
-	if b.dualWriting || b.status.seemsFinalized() || !b.Quorum.runs() {
+	if b.dualWriting || b.status.seemsFinalized() || !b.Quorum.anyIsRunning() {
 		return noStall // the controllers are writing, have finished, or aren't known to run
 	}
 	if b.mayBe(Finalized) && len(b.status.zooKeeperBrokers()) == 0 {

@@ -65,7 +65,7 @@ func TestStatusGuidesRollback(t *testing.T) {
 // Without a login, kstate can't roll back the znodes. It must say so before it advises stopping anything.
 func TestRollbackNeedsZooKeeperLogin(t *testing.T) {
 	seen := healthyDualWrite().withAge(time.Hour).observation()
-	seen.LacksLogin = true
+	seen.LacksZooKeeperLogin = true
 
 	rollbackAdvice := StatusOf(seen).Back.Reason
 

@@ -13,7 +13,7 @@ func (st *Status) stallText() string {
 	switch st.stall {
 	case stallForeignCluster:
 		// "KRaft controller 3000 at host:9093 has another cluster id (A) than ZooKeeper (B)"
-		mismatch := st.Controllers.mismatch(st.znodes.clusterID)
+		mismatch := st.Controllers.clusterIDMismatchText(st.znodes.clusterID)
 		return mismatch + ". Either a flag or a copied file points to another cluster, " +
 			"or the controllers were formatted with the wrong id, and will never begin"
 
@@ -56,7 +56,7 @@ func (st *Status) stallText() string {
 func (st *Status) stallStep() string {
 	switch st.stall {
 	case stallForeignCluster:
-		foreign := st.Controllers.where(Controller.isForeign)
+		foreign := st.Controllers.where(Controller.isInOtherCluster)
 		return fmt.Sprintf("check whether you meant %s for this cluster: "+
 			"see --zookeeper, and controller.quorum.voters in --properties and on the brokers. "+
 			"Only if those controllers are new and serve no other cluster: "+

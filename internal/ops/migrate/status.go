@@ -9,11 +9,11 @@ import (
 
 // An Observation holds everything that can be seen of a migration from outside the cluster.
 type Observation struct {
-	Cluster    *state.Cluster  // the decoded znodes
-	Nodes      map[int32]*Node // the brokers' responses; nil if they weren't queried
-	Quorum     Quorum          // the KRaft controllers' responses
-	LostTopics int             // number of topics that brokers know of while ZooKeeper has none
-	LacksLogin bool            // kstate lacks permission to write the znodes for a rollback
+	Cluster             *state.Cluster  // the decoded znodes
+	Nodes               map[int32]*Node // the brokers' responses; nil if they weren't queried
+	Quorum              Quorum          // the KRaft controllers' responses
+	LostTopics          int             // number of topics that brokers know of while ZooKeeper has none
+	LacksZooKeeperLogin bool            // kstate lacks permission to write the znodes for a rollback
 
 	// SuspectedEarlier is the suspectedNow of a Status from at least confirmInterval ago.
 	SuspectedEarlier []Danger

@@ -80,11 +80,11 @@ func (b *statusBuilder) findProblems() {
 	st := b.status
 
 	b.reportUnknownNewControllers()
-	b.explainUnknownPhase()
+	b.reportUnknownPhase()
 	b.reportMisconfiguredVoters()
 
 	b.findDangers()
-	hasOtherClusterID := st.Controllers.has(Controller.isForeign)
+	hasOtherClusterID := st.Controllers.has(Controller.isInOtherCluster)
 	if b.is(Waiting) && !hasOtherClusterID {
 		b.setWaitsFor()
 		b.reportUnknownLeader()
@@ -104,7 +104,7 @@ func (b *statusBuilder) isKRaftSilentAfterTakeover() bool {
 	if !b.kraftOwnsController() || b.dualWriting {
 		return false
 	}
-	noControllerResponds := len(b.status.Controllers) > 0 && !b.Quorum.runs()
+	noControllerResponds := len(b.status.Controllers) > 0 && !b.Quorum.anyIsRunning()
 	return noControllerResponds && len(b.brokers(KRaftMode)) == 0
 }
 
@@ -115,7 +115,7 @@ func (b *statusBuilder) inferActiveController() {
 	ownerID := b.kraftOwner.Broker // a KRaft controller puts its node ID in the field for a broker's
 
 	// An owner without the migration flag has been restarted since it last wrote to ZooKeeper.
-	ownerLacksFlag := q.Controllers.has(func(c Controller) bool { return c.ID == ownerID && c.lacksFlag() })
+	ownerLacksFlag := q.Controllers.has(func(c Controller) bool { return c.ID == ownerID && c.lacksMigrationFlag() })
 	b.dualWriting = b.kraftOwnsController() && b.Cluster.Config().DualWrite && !ownerLacksFlag
 
 	leaderIsUnknown := q.Leader == nil && !q.Leaderless

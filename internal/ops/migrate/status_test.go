@@ -127,7 +127,7 @@ func TestStatusReportsDangers(t *testing.T) {
 		{
 			name:       "finalized while a broker is in ZooKeeper mode",
 			controller: loneController{Responds: true, HasFlag: false},
-			wantDanger: CutOff, // no controller informs that broker anymore
+			wantDanger: BrokerCutOff, // no controller informs that broker anymore
 		},
 	}
 	for _, tt := range tests {
@@ -199,7 +199,7 @@ func TestStatusCannotRuleOutSecondAttempt(t *testing.T) {
 	if got.Known() {
 		t.Errorf("Known() = true with phases %v, want false", got.Phases)
 	}
-	if !slices.Contains(got.Dangers, LeftBehind) {
-		t.Errorf("Dangers = %v, want them to include %s", got.Dangers, LeftBehind)
+	if !slices.Contains(got.Dangers, MigrationLeftBehind) {
+		t.Errorf("Dangers = %v, want them to include %s", got.Dangers, MigrationLeftBehind)
 	}
 }

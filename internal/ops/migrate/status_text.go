@@ -126,13 +126,13 @@ func (st *Status) printControllers(p *term.Printer) {
 	p.Line()
 	for _, c := range st.Controllers {
 		style := term.Plain
-		if c.silent() {
+		if c.isUnresponsive() {
 			style = term.Warn
 		}
 		p.Item(style.Sprintf("Controller %s: ", c.name()), style.Of(c.describe()))
 	}
 
-	if refusing := st.Controllers.where(Controller.refuses); len(refusing) > 0 {
+	if refusing := st.Controllers.where(Controller.rejectsLogin); len(refusing) > 0 {
 		p.Item(term.Warn.Of("Login refused: "), term.Plain.Sprintf("%s. %s", refusing[0].Problem, st.loginAdvice()))
 	}
 }
@@ -142,18 +142,18 @@ func (c Controller) describe() string {
 	var parts []string
 	if c.Active {
 		parts = append(parts, "active")
-	} else if c.runs() {
+	} else if c.isRunning() {
 		parts = append(parts, "up")
 	}
 
-	if c.hasFlag() {
+	if c.hasMigrationFlag() {
 		parts = append(parts, "with the migration flag")
-	} else if c.lacksFlag() {
+	} else if c.lacksMigrationFlag() {
 		parts = append(parts, "without the migration flag")
 	}
 
 	switch {
-	case c.refuses():
+	case c.rejectsLogin():
 		parts = append(parts, "refuses the login")
 	case c.Contact == NoAnswer:
 		parts = append(parts, fmt.Sprintf("does not answer (%s)", c.Problem))

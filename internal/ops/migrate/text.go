@@ -59,7 +59,7 @@ func (r *Report) printVerdict(p *term.Printer) (caveats []string) {
 		p.Line(term.Plain.Of("For the next step: kstate migrate status"))
 	case r.Begun:
 		p.Verdict(term.Warn, term.Warn.Of("A migration has begun already and may have finished."))
-		p.Line(term.Plain.Of(askStatus))
+		p.Line(term.Plain.Of(checkProgressAdvice))
 		p.Section("This is what a new migration would run into now:")
 	case r.Outcome == GoesThrough && r.uncheckedLogins != "":
 		p.Verdict(style, style.Of(r.outcomeText()), term.Plain.Sprintf(" Not checked: %s.", r.uncheckedLogins))
@@ -70,8 +70,8 @@ func (r *Report) printVerdict(p *term.Printer) (caveats []string) {
 
 	// If the outcome depends on Kafka accepting the config files, say how to have Kafka check them.
 	if slices.Contains(r.OnlyIf, kafkaAcceptsFiles) {
-		p.Item(term.Plain.Of("Not checked: "), term.Plain.Of(kafkasOwnCheck))
-		caveats = append(caveats, kafkasOwnCheck)
+		p.Item(term.Plain.Of("Not checked: "), term.Plain.Of(notCheckedOtherSettings))
+		caveats = append(caveats, notCheckedOtherSettings)
 	}
 	return caveats
 }
@@ -170,7 +170,7 @@ func blockOf(group []Finding, maxNames int) *rules.Block {
 	}
 
 	notes := []rules.BlockNote{{Text: term.Plain.Each(first.Effect)}}
-	if first.Fix != "" && first.Fix != askStatus { // printVerdict has shown askStatus
+	if first.Fix != "" && first.Fix != checkProgressAdvice { // printVerdict has shown checkProgressAdvice
 		notes = append(notes, rules.BlockNote{Label: "Fix: ", Text: term.Plain.Each(first.Fix)})
 	}
 	for _, configLine := range first.Lines {

@@ -256,7 +256,7 @@ func TestGoodVerdictCarriesItsConditions(t *testing.T) {
 		for _, kind := range tt.findingKinds {
 			report.Findings = append(report.Findings, Finding{Kind: kind})
 		}
-		report.OnlyIf = conditionsOf(report.Findings, tt.hasFiles)
+		report.OnlyIf = unverifiedConditions(report.Findings, tt.hasFiles)
 
 		if got := report.outcomeText(); got != tt.want {
 			t.Errorf("got the verdict %q, want %q", got, tt.want)

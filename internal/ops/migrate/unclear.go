@@ -28,12 +28,12 @@ func (b *statusBuilder) reportUnknownNewControllers() {
 	}
 }
 
-// explainUnknownPhase adds an entry if the controllers haven't shown whether the migration is in
+// reportUnknownPhase adds an entry if the controllers haven't shown whether the migration is in
 // dual-write mode or in a phase that looks the same in ZooKeeper.
-func (b *statusBuilder) explainUnknownPhase() {
+func (b *statusBuilder) reportUnknownPhase() {
 	nodes := b.status.nodes
 	if nodes.finalization == finalizationUnverified {
-		b.addUnknown(unverifiedUnknown) // "whether the migration is finalized: ..."
+		b.addUnknown(unverifiedFinalizationText) // "whether the migration is finalized: ..."
 		return
 	}
 	if !nodes.brokersQueried || nodes.leaderless {
@@ -51,10 +51,10 @@ func (b *statusBuilder) whyControllersShowNoPhase() []string {
 	controllers := b.status.Controllers
 
 	var reasons []string
-	if silent := controllers.where(Controller.silent); len(silent) > 0 {
+	if silent := controllers.where(Controller.isUnresponsive); len(silent) > 0 {
 		reasons = append(reasons, text.Pluralf(len(silent), "%s does not answer", "%s do not answer", silent))
 	}
-	if refusing := controllers.where(Controller.refuses); len(refusing) > 0 {
+	if refusing := controllers.where(Controller.rejectsLogin); len(refusing) > 0 {
 		reasons = append(reasons,
 			text.Pluralf(len(refusing), "%s refuses kstate's login", "%s refuse kstate's login", refusing))
 	}

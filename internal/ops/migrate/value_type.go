@@ -14,13 +14,13 @@ import (
 type valueType int
 
 const (
-	textValue       valueType = iota // compared exactly
-	boolValue                        // in any letter case
-	numberValue                      // with or without leading zeros or a sign
-	listValue                        // separated by commas, in order
-	rulesValue                       // ssl.principal.mapping.rules: like a list, but a rule may contain commas
-	principalsValue                  // super.users: separated by semicolons, in any order
-	secretValue                      // compared exactly, and never shown
+	textValue         valueType = iota // compared exactly
+	boolValue                          // in any letter case
+	numberValue                        // with or without leading zeros or a sign
+	listValue                          // separated by commas, in order
+	mappingRulesValue                  // ssl.principal.mapping.rules: like a list, but a rule may contain commas
+	principalsValue                    // super.users: separated by semicolons, in any order
+	secretValue                        // compared exactly, and never shown
 )
 
 // normalize returns the canonical spelling of a value.
@@ -34,7 +34,7 @@ func (t valueType) normalize(text string) string {
 		}
 	case listValue:
 		return strings.Join(splitList(text), ",")
-	case rulesValue:
+	case mappingRulesValue:
 		return commaBetweenRules.ReplaceAllString(text, ",$1") // drop the spaces around the comma
 	case principalsValue:
 		return strings.Join(principals(text), ";")

@@ -78,7 +78,7 @@ func (b *statusBuilder) baseRollbackVerdict() Verdict {
 // whyNothingToRollBack describes a cluster in which no migration is under way, including what is
 // left to do after a rollback.
 func (b *statusBuilder) whyNothingToRollBack() string {
-	if slices.Contains(b.status.Dangers, EpochAbove) {
+	if slices.Contains(b.status.Dangers, StateEpochAbove) {
 		return "you are back, but the controller's epoch is too low: run kstate migrate back"
 	}
 	if flagged := b.brokers(HybridMode); len(flagged) > 0 {
@@ -96,7 +96,7 @@ func (b *statusBuilder) lastingRollbackObstacle() string {
 	if b.deniedPath != "" {
 		return fmt.Sprintf("permission denied on %s, which the rollback needs", b.deniedPath)
 	}
-	if why := b.rollbackObstacle(); why != "" { // topics are gone, or brokers may be in KRaft mode
+	if why := b.obstacleBesidesControllers(); why != "" { // topics are gone, or brokers may be in KRaft mode
 		return why
 	}
 	if len(b.topicsWithLostID()) > 0 {
@@ -112,7 +112,7 @@ func (b *statusBuilder) whyBrokersCannotLeaveKRaft() string {
 		return ""
 	}
 
-	quorumRunsWithoutWriting := b.Quorum.runs() && !b.dualWriting
+	quorumRunsWithoutWriting := b.Quorum.anyIsRunning() && !b.dualWriting
 	switch {
 	case quorumRunsWithoutWriting && b.Quorum.Leader == nil:
 		return "not before a KRaft controller is seen to be active: a broker that is restarted waits for one"
@@ -127,10 +127,10 @@ func (b *statusBuilder) whyBrokersCannotLeaveKRaft() string {
 func (b *statusBuilder) firstRollbackStep() string {
 	inKRaftMode := b.brokers(KRaftMode)
 	down := b.brokers(Down)
-	onlyZnodeIsLeft := slices.Equal(b.status.Dangers, []Danger{LeftBehind}) // /migration, from an earlier migration
+	onlyZnodeIsLeft := slices.Equal(b.status.Dangers, []Danger{MigrationLeftBehind}) // /migration, from an earlier migration
 
 	switch {
-	case b.kraftOwnsController() && b.status.Controllers.has(Controller.lacksFlag):
+	case b.kraftOwnsController() && b.status.Controllers.has(Controller.lacksMigrationFlag):
 		return fmt.Sprintf("but first %s: the next failover may finalize the migration", b.status.restoreFlagsStep())
 	case len(inKRaftMode) > 0:
 		return b.afterCheckingFlags(b.restartInZooKeeperMode(inKRaftMode))
@@ -138,7 +138,7 @@ func (b *statusBuilder) firstRollbackStep() string {
 		return "stop all KRaft controllers, then run kstate migrate back --clean"
 	case b.dualWriting && len(down) > 0:
 		return fmt.Sprintf("but first start %s in ZooKeeper mode, with the migration flag", model.NameBrokers(down))
-	case b.LacksLogin:
+	case b.LacksZooKeeperLogin:
 		return "but only with the brokers' ZooKeeper login, which kstate lacks: " +
 			"pass --jaas or their certificate, and ask again"
 	case !b.status.nodes.brokersQueried:
@@ -152,7 +152,7 @@ func (b *statusBuilder) restartInZooKeeperMode(brokers []string) string {
 	step := text.Pluralf(len(brokers),
 		"restart %s in ZooKeeper mode first, with the migration flag",
 		"restart %s in ZooKeeper mode first, with the migration flag, one at a time", model.NameBrokers(brokers))
-	if b.dualWriting || b.Quorum.runs() {
+	if b.dualWriting || b.Quorum.anyIsRunning() {
 		return step
 	}
 	return step + ". Before that, see that the KRaft controllers run: a broker that is restarted waits for them"
@@ -161,7 +161,7 @@ func (b *statusBuilder) restartInZooKeeperMode(brokers []string) string {
 // afterCheckingFlags prefixes step with the advice to check the migration flag of any controllers that
 // don't reveal it, as happens if they reject kstate's certificate.
 func (b *statusBuilder) afterCheckingFlags(step string) string {
-	hidesFlag := func(c Controller) bool { return c.refuses() && c.Flag == nil && !c.Active }
+	hidesFlag := func(c Controller) bool { return c.rejectsLogin() && c.Flag == nil && !c.Active }
 	unchecked := b.status.Controllers.where(hidesFlag)
 	if len(unchecked) == 0 {
 		return step
@@ -190,9 +190,9 @@ func (b *statusBuilder) adviceIfMaybeFinalized() string {
 		return "Pass --bootstrap-server to find out"
 	case st.nodes.leaderless:
 		return "That shows once a controller is active again"
-	case st.Controllers.has(Controller.refuses):
+	case st.Controllers.has(Controller.rejectsLogin):
 		return st.loginAdvice()
-	case b.Quorum.runs():
+	case b.Quorum.anyIsRunning():
 		return "Ask again once a majority of the controllers answers"
 	case len(b.brokers(KRaftMode)) > 0:
 		return "Start the KRaft controllers as they ran last, or ask from a host that reaches them"

@@ -13,7 +13,7 @@ import (
 func (b *statusBuilder) setWaitsFor() {
 	// Every node needs the migration flag, zookeeper.metadata.migration.enable.
 	// Kafka: QuorumFeatures.reasonAllControllersZkMigrationNotReady
-	for _, c := range b.status.Controllers.where(Controller.lacksFlag) {
+	for _, c := range b.status.Controllers.where(Controller.lacksMigrationFlag) {
 		b.addWaitsFor("controller %s: restart it with the migration flag", c.name())
 	}
 	for _, id := range b.brokers(ZooKeeperMode) {
