@@ -102,7 +102,7 @@ var recordedZooKeeper = userfile.Path("../internal/debug/replay/testdata/kafka-3
 
 // startReplay opens recordedZooKeeper at the given time.
 func startReplay(t *testing.T, at string) *operator {
-	options := replay.PastOptions{Data: []userfile.Source{recordedZooKeeper}, At: at}
+	options := replay.RecordingOptions{ZooKeeperData: []userfile.Source{recordedZooKeeper}, At: at}
 	backend, err := app.ReplayScreen(t.Context(), options, labTimeOptions)
 	if err != nil {
 		t.Fatal(err)

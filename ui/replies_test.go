@@ -241,7 +241,7 @@ func runReplayMode(t *testing.T, use func(app.Screen)) {
 	defer stop()
 
 	backend, err := app.ReplayScreen(ctx,
-		replay.PastOptions{Data: []userfile.Source{recordedZooKeeper}}, labTimeOptions)
+		replay.RecordingOptions{ZooKeeperData: []userfile.Source{recordedZooKeeper}}, labTimeOptions)
 	if err != nil {
 		t.Fatal(err)
 	}

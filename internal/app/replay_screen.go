@@ -15,14 +15,14 @@ import (
 
 // ReplayScreen loads the recording specified by opt and returns a Screen for browsing it. The
 // Screen runs until ctx is done.
-func ReplayScreen(ctx context.Context, opt replay.PastOptions, t TimeOptions) (Screen, error) {
-	opt.Derive = true
-	opt.MaxTransactions = int(t.HistoryBytes / replay.TransactionBytes)
+func ReplayScreen(ctx context.Context, opt replay.RecordingOptions, t TimeOptions) (Screen, error) {
+	opt.InferTransitions = true
+	opt.MaxTransactions = int(t.HistoryBytes / replay.BytesPerTransaction)
 	recording, err := replay.OpenRecording(ctx, opt)
 	if err != nil {
 		return Screen{}, err
 	}
-	loaded, err := recording.Load(recording.Span, t.HistoryBytes, recording.Opens)
+	loaded, err := recording.Load(recording.Span, t.HistoryBytes, recording.IsAfterOpening)
 	if err != nil {
 		return Screen{}, err
 	}
@@ -62,7 +62,7 @@ func ReplayScreen(ctx context.Context, opt replay.PastOptions, t TimeOptions) (S
 	if tree == nil {
 		tree = new(znodes.New())
 	}
-	snap := loaded.Snapshot(end, tree, opt.Given).WithAnswers(loaded.Answers())
+	snap := loaded.Snapshot(end, tree, opt.BrokerConfig).WithAnswers(loaded.Answers())
 	end.Past = nil
 	end.Notices = *notices
 

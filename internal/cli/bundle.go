@@ -53,9 +53,9 @@ func runBundle(inv *invocation) error {
 	}
 
 	opt := replay.BundleOptions{
-		Last:  inv.get(minutesFlag),
-		Bytes: inv.get(bundleHistorySizeFlag).inBytes(),
-		Versions: replay.Versions{
+		HistoryDuration: inv.get(minutesFlag),
+		MaxHistoryBytes: inv.get(bundleHistorySizeFlag).inBytes(),
+		Metadata: replay.Versions{
 			Kstate: version(),
 			Made:   now.UnixMilli(),
 			Masked: append([]string{}, inv.get(maskFlag)...), // never nil, for the sake of JSON
@@ -77,12 +77,12 @@ func runBundle(inv *invocation) error {
 	}
 
 	switch {
-	case opt.Past == nil:
+	case opt.Recording == nil:
 		inv.notify("the bundle has no history; pass --journal or --zookeeper-data to add it")
-	case bundle.Past == nil:
+	case bundle.History == nil:
 		inv.notify("the bundle has no history, because the recording has no records")
 	default:
-		for _, notice := range bundle.Past.Frame.Notices {
+		for _, notice := range bundle.History.Frame.Notices {
 			inv.notify(notice.Text)
 		}
 	}
@@ -98,8 +98,8 @@ func addBundleSources(inv *invocation, opt *replay.BundleOptions) error {
 	switch {
 	case inv.has(zookeeperDataFlag) && !inv.has(journalFlag): // the data supplies both
 		err = cmp.Or(checkOneSource(inv), checkChroot(inv))
-		opt.Past = &replay.PastOptions{
-			Data:          inv.inputFiles(inv.get(zookeeperDataFlag)),
+		opt.Recording = &replay.RecordingOptions{
+			ZooKeeperData: inv.inputFiles(inv.get(zookeeperDataFlag)),
 			ReplayOptions: source.ReplayOptions{Chroot: inv.get(chrootFlag), To: inv.get(atFlag)},
 		}
 	case !treeFromJournal:
@@ -110,10 +110,10 @@ func addBundleSources(inv *invocation, opt *replay.BundleOptions) error {
 	}
 
 	if inv.has(journalFlag) {
-		opt.Past = &replay.PastOptions{File: inv.inputFile(inv.get(journalFlag))}
+		opt.Recording = &replay.RecordingOptions{File: inv.inputFile(inv.get(journalFlag))}
 	}
 	if opt.Cluster == nil {
-		if opt.Past.Given, err = analysisSettings(inv); err != nil {
+		if opt.Recording.BrokerConfig, err = analysisSettings(inv); err != nil {
 			return err
 		}
 	}
@@ -121,7 +121,7 @@ func addBundleSources(inv *invocation, opt *replay.BundleOptions) error {
 	// If the journal has a tree, --properties only supplies settings. The live cluster that the
 	// file names is a fallback.
 	if inv.has(propertiesFlag) {
-		opt.Otherwise = func() (source.Source, error) {
+		opt.FallbackCluster = func() (source.Source, error) {
 			if err := inv.addDefaultsFor(zookeeperFlag); err != nil {
 				return nil, err
 			}

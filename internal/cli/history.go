@@ -50,7 +50,7 @@ func runPartitionHistory(inv *invocation) error {
 	if err != nil {
 		return err
 	}
-	opt.Only = znode.TopicPartitionStatePath(tp)
+	opt.OnlyPath = znode.TopicPartitionStatePath(tp)
 
 	return printRecording(inv, opt, func(r *replay.Recording, print func(*replay.Line) error) ([]frame.SummaryEntry, error) {
 		found, err := r.Leadership(tp, r.Span, print)

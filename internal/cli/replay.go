@@ -65,13 +65,13 @@ var replayInputFlags = flags{
 }
 
 // replayInputOptions returns the recording that the flags and the file arguments select.
-func replayInputOptions(inv *invocation, files []string) (replay.PastOptions, error) {
-	opt := replay.PastOptions{
-		Data:          inv.inputFiles(inv.get(zookeeperDataFlag)),
-		At:            inv.get(atFlag),
-		Derive:        inv.has(transitionsFlag),
-		Say:           inv.notify,
-		ReplayOptions: source.ReplayOptions{Chroot: inv.get(chrootFlag), From: inv.get(fromFlag), To: inv.get(toFlag)},
+func replayInputOptions(inv *invocation, files []string) (replay.RecordingOptions, error) {
+	opt := replay.RecordingOptions{
+		ZooKeeperData:    inv.inputFiles(inv.get(zookeeperDataFlag)),
+		At:               inv.get(atFlag),
+		InferTransitions: inv.has(transitionsFlag),
+		Notify:           inv.notify,
+		ReplayOptions:    source.ReplayOptions{Chroot: inv.get(chrootFlag), From: inv.get(fromFlag), To: inv.get(toFlag)},
 	}
 
 	logs := inv.get(logFilesFlag)
@@ -131,12 +131,12 @@ func runReplay(inv *invocation) error {
 }
 
 // showReplay opens the recording in the dashboard.
-func showReplay(inv *invocation, opt replay.PastOptions) error {
+func showReplay(inv *invocation, opt replay.RecordingOptions) error {
 	timeOpt, err := historyOptions(inv, replayHistorySizeFlag, noBreakpointFile)
 	if err != nil {
 		return err
 	}
-	if opt.Given, err = analysisSettings(inv); err != nil {
+	if opt.BrokerConfig, err = analysisSettings(inv); err != nil {
 		return err
 	}
 

@@ -22,9 +22,9 @@ import (
 
 // listReplay prints the whole recording. ZooKeeper's data is listed as transactions, unless
 // --transitions asks for the state changes that they imply.
-func listReplay(inv *invocation, opt replay.PastOptions) error {
-	wantsTransitions := opt.Derive
-	if opt.Data != nil && !wantsTransitions {
+func listReplay(inv *invocation, opt replay.RecordingOptions) error {
+	wantsTransitions := opt.InferTransitions
+	if opt.ZooKeeperData != nil && !wantsTransitions {
 		return listTransactions(inv, opt)
 	}
 	return printRecording(inv, opt, selectAllLines)
@@ -39,10 +39,10 @@ func selectAllLines(r *replay.Recording, print func(*replay.Line) error) ([]fram
 type lineSelector func(r *replay.Recording, print func(*replay.Line) error) ([]frame.SummaryEntry, error)
 
 // printRecording opens a recording and prints the lines that selectLines chooses from it.
-func printRecording(inv *invocation, opt replay.PastOptions, selectLines lineSelector) error {
+func printRecording(inv *invocation, opt replay.RecordingOptions, selectLines lineSelector) error {
 	// The lines are buffered, so a message that was printed at once could appear in the middle of one.
 	var messages messageQueue
-	opt.Say = messages.add
+	opt.Notify = messages.add
 
 	recording, err := replay.OpenRecording(inv.ctx, opt)
 	messages.flush(inv)
@@ -83,8 +83,8 @@ func (q *messageQueue) flush(inv *invocation) {
 }
 
 // listTransactions prints the transactions in ZooKeeper's data.
-func listTransactions(inv *invocation, opt replay.PastOptions) error {
-	dir, err := source.OpenData(opt.Data)
+func listTransactions(inv *invocation, opt replay.RecordingOptions) error {
+	dir, err := source.OpenData(opt.ZooKeeperData)
 	if err != nil {
 		return fmt.Errorf("--zookeeper-data: %w", err)
 	}
@@ -151,7 +151,7 @@ func (p *replayPrinter) printLine(line *replay.Line, jsonValue any) error {
 }
 
 // printTransaction prints doubt if it isn't nil, and otherwise txn.
-func (p *replayPrinter) printTransaction(txn *replay.Replayed, doubt *replay.ReplayedDoubt) error {
+func (p *replayPrinter) printTransaction(txn *replay.Transaction, doubt *replay.DataWarning) error {
 	if doubt != nil {
 		return p.printLine(&replay.Line{Doubt: doubt.Doubt, What: doubt.What}, doubt)
 	}

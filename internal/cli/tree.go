@@ -31,7 +31,7 @@ const msgPasteNotEnough = "%s needs the cluster's znodes, and %s has only what %
 func loadTree(inv *invocation) (*state.Snapshot, error) {
 	name := inv.get(treeFlag)
 	parsed, err := untilInterrupted(inv, func() (*paste.Result, error) {
-		return userfile.Parse(replay.TreeOf(inv.inputFile(name)), limit.Tree, paste.Read)
+		return userfile.Parse(replay.TreeFileOf(inv.inputFile(name)), limit.Tree, paste.Read)
 	})
 	if errors.Is(err, userfile.ErrDirectory) {
 		return nil, fmt.Errorf("tree file %s: %w; for ZooKeeper's own files, pass --zookeeper-data", name, err)

@@ -19,7 +19,7 @@ const (
 	versionsFile = "versions.json" // the bundle's metadata; see Versions
 	treeFile     = "tree.json"     // the znodes at the end of the history, as "kstate export" saves them
 	findingsFile = "findings.json" // the output of "kstate audit --json"
-	pastFile     = "past.jsonl"    // the history, one bundleLine per line
+	historyFile  = "past.jsonl"    // the history, one bundleLine per line
 )
 
 // The versions of the bundle format. A bundle uses the lowest version that can hold its contents.
@@ -97,9 +97,9 @@ func (z *bundleZnode) toModel() model.Znode {
 	return znode
 }
 
-// TreeOf narrows a bundle, which may have been extracted into a directory, down to its tree file.
+// TreeFileOf narrows a bundle, which may have been extracted into a directory, down to its tree file.
 // If s is not a bundle, the result behaves like s.
-func TreeOf(s userfile.Source) userfile.Source {
+func TreeFileOf(s userfile.Source) userfile.Source {
 	isExtractedBundle := s.IsDir() && isRegularFile(filepath.Join(s.Name, versionsFile))
 	if isExtractedBundle {
 		tree, _ := s.Beside(filepath.Join(s.Name, treeFile)) // fails only if s isn't on disk, but a directory is
@@ -107,5 +107,5 @@ func TreeOf(s userfile.Source) userfile.Source {
 	}
 
 	// If s is a zipped bundle, this leaves only the tree file.
-	return s.Ignoring(versionsFile, findingsFile, pastFile)
+	return s.Ignoring(versionsFile, findingsFile, historyFile)
 }

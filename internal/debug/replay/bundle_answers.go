@@ -12,8 +12,8 @@ import (
 // the names in those responses with aliases, such as "host1" and "topic2". The originals are shared
 // and must not change, so each slice and map is copied before it is edited.
 
-// answers returns the given broker responses as they should appear in a bundle.
-func (m *masker) answers(original state.BrokerAnswers) state.BrokerAnswers {
+// maskAnswers returns the given broker responses as they should appear in a bundle.
+func (m *masker) maskAnswers(original state.BrokerAnswers) state.BrokerAnswers {
 	if !m.masksNames() || !original.Asked() {
 		return original
 	}
@@ -34,7 +34,7 @@ func (m *masker) answers(original state.BrokerAnswers) state.BrokerAnswers {
 // maskBrokerAnswer masks one broker's responses.
 func (m *masker) maskBrokerAnswer(b state.BrokerAnswer, logDirs aliases) *state.BrokerAnswer {
 	b.Listener = m.maskListener(b.Listener)
-	b.Address = m.brokerAddress(b.Address)
+	b.Address = m.maskAddress(b.Address)
 	b.Dirs = editedCopy(b.Dirs, func(dir *state.LogDir) { dir.Path = logDirs.aliasFor("dir", dir.Path) })
 
 	// Error messages and settings are free text, in which names can't be picked out.
@@ -62,15 +62,15 @@ func (m *masker) maskSymptoms(s state.Symptoms) state.Symptoms {
 
 	// Brokers that are unregistered, hung, or part of another cluster.
 	masked.Zombies = editedCopy(s.Zombies, func(broker *state.Zombie) {
-		broker.Address = m.brokerAddress(broker.Address)
+		broker.Address = m.maskAddress(broker.Address)
 		broker.Leads = maskTopicKeys(m, broker.Leads)
 	})
 	masked.Hung = editedCopy(s.Hung, func(broker *state.HungBroker) {
-		broker.Address = m.brokerAddress(broker.Address)
+		broker.Address = m.maskAddress(broker.Address)
 	})
 	clusterIDs := aliases{}
 	masked.ForeignBrokers = editedCopy(s.ForeignBrokers, func(broker *state.ForeignBroker) {
-		broker.Address = m.brokerAddress(broker.Address)
+		broker.Address = m.maskAddress(broker.Address)
 		broker.ClusterID = clusterIDs.aliasFor("cluster", broker.ClusterID)
 	})
 
@@ -91,9 +91,9 @@ func (m *masker) maskSymptoms(s state.Symptoms) state.Symptoms {
 	return masked
 }
 
-// brokerAddress turns an address such as "kafka-7:9092" into "host1:9092". It replaces a malformed
+// maskAddress turns an address such as "kafka-7:9092" into "host1:9092". It replaces a malformed
 // address as a whole.
-func (m *masker) brokerAddress(address string) string {
+func (m *masker) maskAddress(address string) string {
 	if address == "" {
 		return ""
 	}

@@ -49,7 +49,7 @@ func TestMaskHidesNamesInBrokerResponses(t *testing.T) {
 	answers := answersWithSecretNames()
 	before, _ := json.Marshal(answers)
 
-	masked := newMask([]string{"hosts", "topics"}).answers(answers)
+	masked := newMasker([]string{"hosts", "topics"}).maskAnswers(answers)
 
 	if text, _ := json.Marshal(masked); strings.Contains(string(text), "secret") {
 		t.Errorf("got %s, want no secret name", text)
@@ -83,7 +83,7 @@ func TestMaskHidesMalformedBrokerAddress(t *testing.T) {
 		{"[secret-host:9092", maskedText},
 	}
 	for _, tt := range tests {
-		if got := newMask([]string{"hosts"}).brokerAddress(tt.address); got != tt.want {
+		if got := newMasker([]string{"hosts"}).maskAddress(tt.address); got != tt.want {
 			t.Errorf("%q: got %q, want %q", tt.address, got, tt.want)
 		}
 	}

@@ -26,8 +26,8 @@ type masker struct {
 	originalTree, maskedTree *znodes.Tree
 }
 
-// newMask returns a masker that replaces the given kinds of names, which may be "hosts" and "topics".
-func newMask(kinds []string) *masker {
+// newMasker returns a masker that replaces the given kinds of names, which may be "hosts" and "topics".
+func newMasker(kinds []string) *masker {
 	m := &masker{}
 	if slices.Contains(kinds, "hosts") {
 		m.hosts = aliases{}

@@ -19,7 +19,7 @@ func TestMaskHidesNamesInReadErrors(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			masked, _ := newMask(tt.kinds).maskZnode(model.Znode{Path: "/brokers/topics/secret", Err: tt.reason})
+			masked, _ := newMasker(tt.kinds).maskZnode(model.Znode{Path: "/brokers/topics/secret", Err: tt.reason})
 
 			if masked.Err != tt.want {
 				t.Errorf("got the error %q, want %q", masked.Err, tt.want)

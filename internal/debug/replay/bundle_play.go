@@ -54,7 +54,7 @@ func playBundle(p *Player, path string, files bundleFiles) error {
 	if metadata.Format >= answersBundleFormat {
 		p.bundleAnswers, err = readAnswers(files)
 		if err != nil {
-			p.Doubt("damaged", fmt.Sprintf("%s: the brokers' answers in %s can't be read: %v", path, treeFile, err))
+			p.Warn("damaged", fmt.Sprintf("%s: the brokers' answers in %s can't be read: %v", path, treeFile, err))
 		}
 	}
 	return playBundleHistory(p, path, files)
@@ -93,7 +93,7 @@ func playBundleHistory(p *Player, path string, files bundleFiles) error {
 	reading := progress.Begin(p.ctx, "reading the bundle", progress.Bytes)
 	defer reading.End()
 
-	err := files.read(pastFile, func(r io.Reader) error {
+	err := files.read(historyFile, func(r io.Reader) error {
 		byteCounter := reading.Writer(p.ctx, io.Discard)
 		return playBundleLines(p, io.TeeReader(r, byteCounter))
 	})
@@ -101,12 +101,12 @@ func playBundleHistory(p *Player, path string, files bundleFiles) error {
 		return nil
 	}
 
-	_, fileExists := files[pastFile]
+	_, fileExists := files[historyFile]
 	canceled := p.ctx.Err() != nil
 	if !fileExists || canceled || limit.Exceeded(err) {
 		return err
 	}
-	p.Doubt("damaged", fmt.Sprintf("%s: the rest of %s can't be read: %v", path, pastFile, err))
+	p.Warn("damaged", fmt.Sprintf("%s: the rest of %s can't be read: %v", path, historyFile, err))
 	return nil
 }
 
@@ -114,7 +114,7 @@ func playBundleHistory(p *Player, path string, files bundleFiles) error {
 // state is built up from the recorded transitions. From then on, it follows the znodes.
 func playBundleLines(p *Player, in io.Reader) error {
 	fromTransitions := newPartialCluster()
-	var fromZnodes *Znodes // nil until the first line with znodes
+	var fromZnodes *ZnodePlayer // nil until the first line with znodes
 	p.cluster = fromTransitions
 
 	decoder := userfile.NewJSONDecoder(in)
@@ -130,7 +130,7 @@ func playBundleLines(p *Player, in io.Reader) error {
 
 		if fromZnodes == nil && line.Znodes != nil {
 			const inferSteps = false
-			fromZnodes = p.Begin(znodes.New(), line.At, inferSteps) // replaces p.cluster
+			fromZnodes = p.BeginZnodes(znodes.New(), line.At, inferSteps) // replaces p.cluster
 		}
 		if err := applyBundleZnodes(fromZnodes, line.Znodes); err != nil {
 			return err
@@ -150,7 +150,7 @@ func playBundleLines(p *Player, in io.Reader) error {
 
 // applyBundleZnodes stores the changed znodes in tree. It skips a znode whose path is invalid, and
 // fails at one that exceeds a size limit.
-func applyBundleZnodes(tree *Znodes, changed []bundleZnode) error {
+func applyBundleZnodes(tree *ZnodePlayer, changed []bundleZnode) error {
 	for _, z := range changed {
 		if err := state.CheckLimits(z.Path, []byte(z.Data)); err != nil {
 			return err
@@ -176,7 +176,7 @@ func (l *bundleLine) entry() Entry {
 		e.Step = &model.End{Event: parseEventLine(l.What)}
 	case "doubt": // a warning about the recording itself
 		e.Step = &model.Log{Logger: "kstate", Level: model.Warn, Text: l.What}
-		e.Doubt = l.Doubt
+		e.WarningKind = l.Doubt
 	default:
 		if transition := journal.Transition(l.Subject, l.From, l.To, l.Reason); transition != nil {
 			e.Step = transition
@@ -194,7 +194,7 @@ func parseEventLine(line string) model.QueuedEvent {
 }
 
 // bundleFiles holds a bundle's files, keyed by their names within the bundle.
-type bundleFiles map[string]keptFile
+type bundleFiles map[string]rereadableFile
 
 // read calls the given parser on the contents of the named file. If the file was damaged in its
 // archive, read returns an error about the damage instead of the parser's error.

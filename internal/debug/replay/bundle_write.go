@@ -19,10 +19,10 @@ import (
 // A Bundle holds a cluster snapshot and, optionally, its recent history, ready to be written as a
 // zip file for sharing.
 type Bundle struct {
-	Versions Versions        // its Masked field selects the names that Write replaces with aliases
-	Past     *Loaded         // the history; may be nil
-	Snapshot *state.Snapshot // the cluster at the end of the history
-	At       int64           // the time of Snapshot, in Unix milliseconds
+	Metadata   Versions        // its Masked field selects the names that Write replaces with aliases
+	History    *Loaded         // the history; may be nil
+	Snapshot   *state.Snapshot // the cluster at the end of the history
+	SnapshotAt int64           // the time of Snapshot, in Unix milliseconds
 
 	// Audit writes the findings for a snapshot. Write calls it with the masked one.
 	Audit func(io.Writer, *state.Snapshot) error
@@ -30,7 +30,7 @@ type Bundle struct {
 
 // Write writes the bundle to w as a zip file, leaving out secrets.
 func (b *Bundle) Write(ctx context.Context, w io.Writer) error {
-	m := newMask(b.Versions.Masked)
+	m := newMasker(b.Metadata.Masked)
 	masked := m.maskSnapshotZnodes(ctx, b.Snapshot)
 
 	writing := progress.Begin(ctx, "writing the bundle", progress.Bytes)
@@ -39,11 +39,11 @@ func (b *Bundle) Write(ctx context.Context, w io.Writer) error {
 	if err := m.maskSnapshotMetadata(masked, b.Snapshot); err != nil {
 		return err
 	}
-	b.Versions.setFrom(masked)
+	b.Metadata.setFrom(masked)
 
 	archive := zip.NewWriter(w)
 	addFile := func(name string, write func(io.Writer) error) error {
-		header := &zip.FileHeader{Name: name, Method: zip.Deflate, Modified: time.UnixMilli(b.Versions.Made)}
+		header := &zip.FileHeader{Name: name, Method: zip.Deflate, Modified: time.UnixMilli(b.Metadata.Made)}
 		file, err := archive.CreateHeader(header)
 		if err != nil {
 			return err
@@ -53,10 +53,10 @@ func (b *Bundle) Write(ctx context.Context, w io.Writer) error {
 
 	// The calls are made in order, even after one has failed. The first error is returned.
 	return cmp.Or(
-		addFile(versionsFile, func(w io.Writer) error { return json.NewEncoder(w).Encode(b.Versions) }),
+		addFile(versionsFile, func(w io.Writer) error { return json.NewEncoder(w).Encode(b.Metadata) }),
 		addFile(treeFile, func(w io.Writer) error { return state.Write(w, masked.File()) }),
 		addFile(findingsFile, func(w io.Writer) error { return b.Audit(w, masked) }),
-		addFile(pastFile, func(w io.Writer) error { return b.writeHistory(w, m) }),
+		addFile(historyFile, func(w io.Writer) error { return b.writeHistory(w, m) }),
 		archive.Close(),
 	)
 }
@@ -91,7 +91,7 @@ func (m *masker) maskSnapshotMetadata(dst, src *state.Snapshot) error {
 	}
 
 	dst.Config = cfg
-	dst.Brokers = m.answers(src.Brokers)
+	dst.Brokers = m.maskAnswers(src.Brokers)
 	dst.UnstablePaths = m.maskPaths(src.UnstablePaths)
 	slices.Sort(dst.UnstablePaths)
 	return nil
@@ -102,13 +102,13 @@ func (b *Bundle) writeHistory(w io.Writer, m *masker) error {
 	out := &bundleLineWriter{encoder: json.NewEncoder(w), masker: m, lastTree: znodes.New()}
 	out.encoder.SetEscapeHTML(false)
 
-	if b.Past != nil {
-		out.writeWarnings(b.Past)
-		out.writeRecords(b.Past)
+	if b.History != nil {
+		out.writeWarnings(b.History)
+		out.writeRecords(b.History)
 	}
 
 	out.writeLine(bundleLine{
-		Line:   Line{At: b.At, Type: "remark", What: "the tree of the bundle was read"},
+		Line:   Line{At: b.SnapshotAt, Type: "remark", What: "the tree of the bundle was read"},
 		Znodes: out.advanceTo(&b.Snapshot.Znodes),
 	})
 	return out.err
@@ -126,8 +126,8 @@ type bundleLineWriter struct {
 func (w *bundleLineWriter) writeWarnings(loaded *Loaded) {
 	for _, notice := range loaded.Frame.Notices {
 		start := loaded.Frame.History.At(0).At
-		kind := cmp.Or(loaded.doubtKinds[notice.Text], "missing")
-		warning := &Entry{Record: history.Record{At: start, Step: &model.Log{Text: notice.Text}}, Doubt: kind}
+		kind := cmp.Or(loaded.warningKinds[notice.Text], "missing")
+		warning := &Entry{Record: history.Record{At: start, Step: &model.Log{Text: notice.Text}}, WarningKind: kind}
 		w.writeLine(w.masker.maskEntry(warning))
 	}
 }

@@ -10,6 +10,6 @@
 // all the znodes, and state transitions are inferred from them as in observe mode. Kafka's logs
 // have the transitions but no znodes, and cover only the partitions that they mention.
 //
-// Damaged or missing data is reported in warning records (see Player.Doubt), which callers must
+// Damaged or missing data is reported in warning records (see Player.Warn), which callers must
 // show to the user.
 package replay

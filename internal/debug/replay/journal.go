@@ -52,7 +52,7 @@ func playJournal(p *Player, open journalOpener) error {
 
 	if hasBeginning := in.Complete(); !hasBeginning {
 		warning := fmt.Sprintf("%s begins with record %d; what was before is not known", in.Paths()[0], in.Header.From)
-		p.Doubt("missing", warning)
+		p.Warn("missing", warning)
 	}
 
 	for p.err == nil {
@@ -79,6 +79,6 @@ func handleJournalEnd(p *Player, readErr error) error {
 	if errors.Is(readErr, io.ErrUnexpectedEOF) {
 		kind = "torn" // The last record is incomplete.
 	}
-	p.Doubt(kind, readErr.Error())
+	p.Warn(kind, readErr.Error())
 	return nil
 }

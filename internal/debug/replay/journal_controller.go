@@ -29,13 +29,13 @@ type journalController struct {
 	recordNumber uint64 // of the journal record that is being played
 
 	// The controller's reconstructed state.
-	leadershipTree                         // provides tree, the znodes that the controller has read or written
-	memory         *controllerMemory       // its in-memory state
-	external       *debugger.ExternalState // its watches, timers and broker connections
-	queue          eventQueue
-	settings       []model.SettingValue
-	hasReadCluster bool // it has finished an event while active, so the tree is worth showing
-	paused         bool // the operator paused it in the debugger before its next step
+	leadershipTree                               // provides tree, the znodes that the controller has read or written
+	memory               *controllerMemory       // its in-memory state
+	external             *debugger.ExternalState // its watches, timers and broker connections
+	queue                eventQueue
+	settings             []model.SettingValue
+	hasReadCluster       bool // it has finished an event while active, so the tree is worth showing
+	pausedBeforeNextStep bool // the operator paused it in the debugger before its next step
 
 	// Steps whose outcome is in a later record, by their record numbers.
 	awaitingResult   map[uint64]awaitedStep
@@ -118,7 +118,7 @@ func (c *journalController) switchToMemory(rec *journal.Record) {
 		return // A gap gets a warning of its own.
 	}
 	// L is the dashboard's key for starting a simulation from the moment that is shown.
-	c.player.remark = fmt.Sprintf("%v; all records are shown, but from there L starts a new controller",
+	c.player.operatorNote = fmt.Sprintf("%v; all records are shown, but from there L starts a new controller",
 		c.rerun.failure.Why)
 }
 
@@ -133,7 +133,7 @@ func (c *journalController) startProcess() {
 	engine.TraceCallStacks()
 	c.settings = config.ChangeableSettings(engine.Config())
 	c.player.settings = c.settings
-	c.memory.dropsGhosts = engine.Config().Fix.GhostStates
+	c.memory.dropsLeftoverState = engine.Config().Fix.GhostStates
 }
 
 // playSteps plays the steps of rec that the engine hasn't reproduced. A record holds one step, or a
@@ -151,9 +151,9 @@ func (c *journalController) playSteps(rec *journal.Record, reproduced int) {
 
 // reportGap warns that records are missing, and marks the reconstructed state as incomplete.
 func (c *journalController) reportGap(gap *journal.Record) {
-	c.player.Doubt("missing", gap.Text)
+	c.player.Warn("missing", gap.Text)
 	c.hasReadCluster = false
-	c.memory.followedSinceElection = false
+	c.memory.completeSinceElection = false
 }
 
 // applyCommand applies the effect of a debugger command that the operator gave during the recording.
@@ -164,10 +164,10 @@ func (c *journalController) applyCommand(text string) {
 		c.tree = znodes.New()
 	case strings.HasPrefix(text, "StepBy"), strings.HasPrefix(text, "Continue"):
 		// These commands end a pause if a step was pending. Without an engine, assume that one was.
-		c.paused = true
+		c.pausedBeforeNextStep = true
 		if c.rerun.inSync {
 			pendingStep := c.rerun.replay.Engine.At()
-			c.paused = pendingStep != nil
+			c.pausedBeforeNextStep = pendingStep != nil
 		}
 	}
 }

@@ -17,9 +17,9 @@ import (
 type controllerMemory struct {
 	*partialCluster // the brokers, the topics, and who the controller is
 
-	// dropsGhosts is set if the controller, unlike Kafka's, discards the leftover state of a deleted
+	// dropsLeftoverState is set if the controller, unlike Kafka's, discards the leftover state of a deleted
 	// topic when its name is reused. See engine.Fixes.GhostStates.
-	dropsGhosts bool
+	dropsLeftoverState bool
 
 	event        *model.QueuedEvent // the event being processed; nil between events
 	lastEventSeq uint64             // the sequence number of the last event that ended
@@ -28,7 +28,7 @@ type controllerMemory struct {
 	candidate             model.ControllerStatus // the ID and epoch that it tried to claim
 	candidateEpochVersion int32                  // the version of /controller_epoch if the attempt succeeds
 
-	followedSinceElection bool // the controller is active, and no record since its election is missing
+	completeSinceElection bool // the controller is active, and no record since its election is missing
 	needsInitialStates    bool // the controller is active, but its state machines haven't started yet
 
 	// Inputs that take effect only when their events begin, oldest first.
@@ -115,7 +115,7 @@ func (m *controllerMemory) applyNonTransition(e *Entry) {
 func (m *controllerMemory) setActive(active bool) {
 	m.Reset()
 	m.brokersKnown = true
-	m.followedSinceElection = active
+	m.completeSinceElection = active
 	m.needsInitialStates = active
 
 	if active {

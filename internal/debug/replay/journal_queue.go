@@ -28,10 +28,10 @@ type upcomingEvent struct {
 	beginRecord uint64 // the number of the record at which processing begins
 }
 
-// before returns the first few events and the total length of the queue just before the record with
+// contentsBefore returns the first few events and the total length of the queue just before the record with
 // the given number, whose time is now, in Unix milliseconds. It excludes events enqueued in that same
 // millisecond, because they may have arrived after the record.
-func (q *eventQueue) before(recordNumber uint64, now int64) (first []model.QueuedEvent, length int) {
+func (q *eventQueue) contentsBefore(recordNumber uint64, now int64) (first []model.QueuedEvent, length int) {
 	// Forget the events that have already begun.
 	for len(q.upcoming) > 0 && q.upcoming[0].beginRecord < recordNumber {
 		q.upcoming = q.upcoming[1:]

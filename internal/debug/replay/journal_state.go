@@ -63,7 +63,7 @@ func (c *journalController) annotateFromMemory(r *history.Record, needsMoment bo
 // sync. The time is in Unix milliseconds.
 func (c *journalController) addControllerInternals(moment *history.Moment, at int64) {
 	moment.Event = c.memory.event
-	moment.Queue, moment.QueueLen = c.queue.before(c.recordNumber, at)
+	moment.Queue, moment.QueueLen = c.queue.contentsBefore(c.recordNumber, at)
 	moment.Open = &model.OpenRequests{Total: history.NotKept} // The unsent requests are unknown.
 	moment.Channels = c.external.Channels()
 	moment.Settings = c.settings

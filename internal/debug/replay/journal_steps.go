@@ -23,7 +23,7 @@ func (c *journalController) playInputOrStep(r history.Record) {
 	case *model.End:
 		// A controller reads the whole cluster in the event that elects it. So once an event has
 		// ended, c.tree is complete, unless records since the election are missing.
-		c.hasReadCluster = c.memory.followedSinceElection
+		c.hasReadCluster = c.memory.completeSinceElection
 	case *model.Send:
 		c.awaitingResponse[c.recordNumber] = step.Request
 	case *model.Call, *model.Draw: // Draw is a request for random bytes.
@@ -45,8 +45,8 @@ func (c *journalController) playInputOrStep(r history.Record) {
 // markPause sets r.Stop if r is the step before which the operator had paused the controller.
 func (c *journalController) markPause(r *history.Record) {
 	if r.Step != nil {
-		r.Stop = c.paused
-		c.paused = false
+		r.Stop = c.pausedBeforeNextStep
+		c.pausedBeforeNextStep = false
 		return
 	}
 
@@ -54,7 +54,7 @@ func (c *journalController) markPause(r *history.Record) {
 	// guess was wrong: the controller was merely idle.
 	isBetweenEvents := c.memory.event == nil
 	if !c.rerun.inSync && isBetweenEvents {
-		c.paused = false
+		c.pausedBeforeNextStep = false
 	}
 }
 

@@ -10,7 +10,7 @@ import (
 // This file updates a recorded controller's in-memory state from its ZooKeeper calls. Whatever the
 // controller successfully read or wrote, it is assumed to have remembered.
 //
-// The state is complete only while m.followedSinceElection is true, which means that the controller
+// The state is complete only while m.completeSinceElection is true, which means that the controller
 // is active and no record since its election is missing. Otherwise, the calls also fill in the gaps.
 
 // applyCallResult applies the result of a ZooKeeper call made by the controller's event thread.
@@ -86,7 +86,7 @@ func (m *controllerMemory) setTopics(names []string) {
 	for _, name := range names {
 		// Some controllers drop the state that is left over from an earlier topic of the same name.
 		isNew := !m.KnowsTopic(name)
-		if isNew && m.dropsGhosts {
+		if isNew && m.dropsLeftoverState {
 			m.DropTopic(name)
 		}
 		m.AddTopic(name)
@@ -159,7 +159,7 @@ func (m *controllerMemory) learnPartitionState(tp model.TopicPartition, z *model
 
 	// If records are missing, this may be the first mention of the partition, and its ISR all that is
 	// known of its replicas.
-	if !m.followedSinceElection {
+	if !m.completeSinceElection {
 		m.ensurePartition(tp, state.ISR...)
 	}
 	m.PutLeadership(tp, &state)
@@ -176,7 +176,7 @@ func (m *controllerMemory) learnAssignment(topic string, assignment *znode.Topic
 	m.AddTopic(topic)
 	m.PutTopicID(topic, assignment.ID)
 
-	overwrite := how == learnedByWriting || !m.followedSinceElection
+	overwrite := how == learnedByWriting || !m.completeSinceElection
 	for _, p := range assignment.Partitions {
 		tp := model.TP(topic, p.Partition)
 		if overwrite || len(m.Assignment(tp).Replicas) == 0 {

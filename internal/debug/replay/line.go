@@ -51,7 +51,7 @@ func lineOf(e *Entry) *Line {
 		Who:      e.Who,
 		Event:    e.EventSeq,
 		Inferred: e.Inferred,
-		Doubt:    e.Doubt,
+		Doubt:    e.WarningKind,
 	}
 
 	switch step := e.Step.(type) {
@@ -66,7 +66,7 @@ func lineOf(e *Entry) *Line {
 		l.setTransition(step.Replica.String(), step.From.String(), step.To.String(), step.Reason)
 		l.setLeadership(step.Leadership)
 	case *model.Log:
-		if e.Doubt != "" {
+		if e.WarningKind != "" {
 			l.Type = "doubt"
 			l.What = step.Text
 		}

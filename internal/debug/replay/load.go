@@ -11,8 +11,8 @@ import (
 
 // The warnings that a part of a recording was left out to save memory.
 const (
-	Earlier       = "the beginning of this recording does not fit in memory; give an earlier --at, or a larger --history-size"
-	endDoesNotFit = "the end of this recording does not fit in memory; give a later --at, or a larger --history-size"
+	BeginningDoesNotFit = "the beginning of this recording does not fit in memory; give an earlier --at, or a larger --history-size"
+	endDoesNotFit       = "the end of this recording does not fit in memory; give a later --at, or a larger --history-size"
 )
 
 var errNoRecords = errors.New("no records from that time")
@@ -30,8 +30,8 @@ func (s *Source) Load(span Span, budgetBytes int64, isStart func(*Entry) bool) (
 		start:       notFound,
 		lastKnown:   notFound,
 		result: &Loaded{
-			Frame:      frame.Frame{Mode: s.Mode, ReadOnly: true, Source: s.Name},
-			doubtKinds: map[string]string{},
+			Frame:        frame.Frame{Mode: s.Mode, ReadOnly: true, Source: s.Name},
+			warningKinds: map[string]string{},
 		},
 	}
 	p.visit = l.visit
@@ -100,7 +100,7 @@ func (l *loader) addWarning(warning *Entry) {
 	text := warning.Step.(*model.Log).Text
 	l.result.Frame.Doubts++
 	l.result.Frame.Notices.Add(warning.At, model.Warn, text)
-	l.result.doubtKinds[text] = warning.Doubt
+	l.result.warningKinds[text] = warning.WarningKind
 }
 
 // addRecord appends r to the history. Some records, including the start, also get a snapshot of the
@@ -139,14 +139,14 @@ func (l *loader) finish() *Loaded {
 	result.Frame.History = l.history.Snapshot()
 	result.Frame.Settings = p.settings
 	result.Frame.Summary = p.summary
-	result.Remark = p.remark
+	result.Remark = p.operatorNote
 	result.bundleSettings = p.bundleSettings
 	result.bundleAnswers = p.bundleAnswers
 
 	// Warn if the history has dropped its oldest records, unless the source gave the same warning.
 	firstKept := result.Frame.History.First
-	if _, warned := result.doubtKinds[Earlier]; firstKept > 0 && !warned {
-		result.Frame.Notices.Add(p.now, model.Warn, Earlier)
+	if _, warned := result.warningKinds[BeginningDoesNotFit]; firstKept > 0 && !warned {
+		result.Frame.Notices.Add(p.now, model.Warn, BeginningDoesNotFit)
 	}
 
 	result.Last = l.count - 1

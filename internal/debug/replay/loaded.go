@@ -23,9 +23,9 @@ type Loaded struct {
 	// Remark is a note for the operator that doesn't involve missing data. It may be empty.
 	Remark string
 
-	// doubtKinds maps the text of each warning about the recording to the kind of problem, such as
+	// warningKinds maps the text of each warning about the recording to the kind of problem, such as
 	// "damaged" or "missing".
-	doubtKinds map[string]string
+	warningKinds map[string]string
 
 	// These are set only if the source is a bundle, a zip file of a cluster's state and history.
 	bundleSettings *config.Broker      // the broker settings that its creator supplied

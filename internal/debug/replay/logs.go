@@ -54,7 +54,7 @@ func readLogs(ctx context.Context, files []userfile.Source, opt kafkalog.Options
 	// each line beforehand, so it collects them as a side effect.
 	confirmsISRChanges := map[int32]bool{}
 	opt.Matters = func(level model.Level, message string) bool {
-		noteConfirming(confirmsISRChanges, message)
+		addIfConfirming(confirmsISRChanges, message)
 		return mayBeRelevant(level, message)
 	}
 
@@ -90,7 +90,7 @@ func (logs *parsedLogs) playTo(ctx context.Context, p *Player, notify func(strin
 
 	cluster := newLogCluster(p, overlap, logs.confirmsISRChanges)
 	p.cluster = cluster
-	p.remark = strings.Join(logs.Notes, "; ")
+	p.operatorNote = strings.Join(logs.Notes, "; ")
 
 	err := logs.playLines(ctx, cluster, notify)
 	if err == nil {
@@ -117,7 +117,7 @@ func (logs *parsedLogs) playLines(ctx context.Context, cluster *logCluster, noti
 	}
 	onDamage := func(damage kafkalog.Doubt) {
 		if !p.isPastEnd(damage.At) {
-			p.Doubt(string(damage.Kind), damage.Text)
+			p.Warn(string(damage.Kind), damage.Text)
 		}
 	}
 
@@ -127,7 +127,7 @@ func (logs *parsedLogs) playLines(ctx context.Context, cluster *logCluster, noti
 	}
 
 	// If the last line proposed an ISR change, no failure has followed it.
-	cluster.applyAssumedChange()
+	cluster.applyAssumedProposal()
 	return err
 }
 
@@ -144,8 +144,8 @@ func (logs *parsedLogs) emitClosingRemarks(cluster *logCluster) error {
 		cluster.remark("the log has no warning, and says nothing of leaders, a start or a stop")
 	}
 
-	cluster.reportUnreached()   // brokers to which the controller failed to connect
-	cluster.reportUnconfirmed() // proposed ISR changes without an outcome
+	cluster.reportFailingLinks()         // brokers to which the controller failed to connect
+	cluster.reportUnconfirmedProposals() // proposed ISR changes without an outcome
 	return nil
 }
 
@@ -155,7 +155,7 @@ func (logs *parsedLogs) summarize(cluster *logCluster) []frame.SummaryEntry {
 		Ends:             logs.Ends(),
 		StateChanges:     cluster.hasStateChangeLog,
 		Controller:       len(cluster.hasControllerLog) > 0,
-		Damaged:          cluster.player.doubtCount > 0,
+		Damaged:          cluster.player.warningCount > 0,
 		OmittedRotations: logs.OmittedRotations,
 	})
 }

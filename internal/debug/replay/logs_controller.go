@@ -12,9 +12,9 @@ import (
 // gets a line's text and the submatches of its pattern in lineRules. It may show the line in the history
 // (k.remark), update the reconstructed cluster, and inform k.triage, which writes the logs' summary.
 
-// brokersListed handles a line that lists all live brokers, such as
+// handleActiveBrokers handles a line that lists all live brokers, such as
 // "Currently active brokers in the cluster: Set(1, 2, 3)".
-func (k *logCluster) brokersListed(text string, match []string) {
+func (k *logCluster) handleActiveBrokers(text string, match []string) {
 	ids := logtext.Numbers(match[1])
 	k.remark(text)
 
@@ -30,11 +30,11 @@ func (k *logCluster) brokersListed(text string, match []string) {
 	k.triage.NoteLiveBrokers(k.line, live)
 
 	// The controller stops retrying its failed connections to brokers that are gone.
-	k.forgetUnreached(func(conn link) bool { return !slices.Contains(live, conn.broker) })
+	k.forgetFailingLinks(func(conn link) bool { return !slices.Contains(live, conn.broker) })
 }
 
-// elected handles "1 successfully elected as the controller. Epoch incremented to 2".
-func (k *logCluster) elected(text string, match []string) {
+// handleElected handles "1 successfully elected as the controller. Epoch incremented to 2".
+func (k *logCluster) handleElected(text string, match []string) {
 	id := strings.Fields(text)[0]
 	epoch := match[1] // empty in old releases
 	k.remark(text)
@@ -43,12 +43,12 @@ func (k *logCluster) elected(text string, match []string) {
 	k.triage.NoteElection(k.line, k.controller.Epoch)
 
 	// Former controllers stop retrying their failed connections.
-	k.forgetUnreached(func(conn link) bool { return conn.controller != k.controller.ID })
+	k.forgetFailingLinks(func(conn link) bool { return conn.controller != k.controller.ID })
 }
 
-// resigned handles "Resigned". Brokers that weren't the controller also log that when they stop or
+// handleResigned handles "Resigned". Brokers that weren't the controller also log that when they stop or
 // lose their session, so the line isn't shown if another broker is known to be the controller.
-func (k *logCluster) resigned(text string, _ []string) {
+func (k *logCluster) handleResigned(text string, _ []string) {
 	k.triage.NoteResignation(k.line)
 
 	if k.controller.Status != model.ControllerActive {
@@ -64,21 +64,21 @@ func (k *logCluster) resigned(text string, _ []string) {
 	k.controller = model.ControllerStatus{Status: model.ControllerAbsent, ID: model.NoBroker, Epoch: k.controller.Epoch}
 }
 
-// shutdownBegun handles "Shutting down broker 2", which starts a controlled shutdown.
-func (k *logCluster) shutdownBegun(text string, match []string) {
+// handleShutdownStart handles "Shutting down broker 2", which starts a controlled shutdown.
+func (k *logCluster) handleShutdownStart(text string, match []string) {
 	broker := logtext.Number(match[0]) // The pattern matches only the ID.
 	k.remark(text)
 	k.triage.NoteControlledShutdown(broker)
 }
 
-// topicsCreated handles "New topics: [Set(orders, payments)], ...". It shows only the names.
-func (k *logCluster) topicsCreated(_ string, match []string) {
+// handleNewTopics handles "New topics: [Set(orders, payments)], ...". It shows only the names.
+func (k *logCluster) handleNewTopics(_ string, match []string) {
 	names := match[1]
 	k.remark("New topics: " + names)
 }
 
-// leaderElectionBegun handles "... replica leader election for partitions orders-0". Later lines have
+// handleLeaderElectionStart handles "... replica leader election for partitions orders-0". Later lines have
 // the results.
-func (k *logCluster) leaderElectionBegun(text string, _ []string) {
+func (k *logCluster) handleLeaderElectionStart(text string, _ []string) {
 	k.remark(text)
 }

@@ -17,9 +17,9 @@ import (
 // A handler gets a line's text and the submatches of its pattern in lineRules. It calls k.remark if the
 // line is worth showing in the history.
 
-// deletionsRequested handles "Starting topic deletion for topics a,b". The line lists both newly
+// handleDeletionRequests handles "Starting topic deletion for topics a,b". The line lists both newly
 // requested deletions and those that were already queued.
-func (k *logCluster) deletionsRequested(text string, match []string) {
+func (k *logCluster) handleDeletionRequests(text string, match []string) {
 	topics := topicList(match[1])
 	k.remark(text)
 
@@ -33,17 +33,17 @@ func (k *logCluster) deletionsRequested(text string, match []string) {
 	}
 }
 
-// deletionsHandled handles "Handling deletion for topics a,b".
-func (k *logCluster) deletionsHandled(_ string, match []string) {
+// handleDeletionStart handles "Handling deletion for topics a,b".
+func (k *logCluster) handleDeletionStart(_ string, match []string) {
 	topics := topicList(match[1])
 	for _, topic := range topics.names() {
 		k.queueDeletion(topic)
 	}
 }
 
-// deletionsInherited handles "List of topics to be deleted: a,b", in which a new controller lists its
+// handleDeletionsInherited handles "List of topics to be deleted: a,b", in which a new controller lists its
 // entire deletion queue. Kafka: KafkaController.fetchTopicDeletionsInProgress.
-func (k *logCluster) deletionsInherited(text string, match []string) {
+func (k *logCluster) handleDeletionsInherited(text string, match []string) {
 	topics := topicList(match[1])
 	if topics != "" {
 		k.remark(text)
@@ -57,16 +57,16 @@ func (k *logCluster) deletionsInherited(text string, match []string) {
 	}
 }
 
-// deletionDone handles "Deletion of topic a successfully completed".
-func (k *logCluster) deletionDone(text string, match []string) {
+// handleDeletionDone handles "Deletion of topic a successfully completed".
+func (k *logCluster) handleDeletionDone(text string, match []string) {
 	topic := match[1]
 	k.remark(text)
 	k.completeDeletion(topic)
 }
 
-// removedFromCache handles "Deleted partition a-0 from metadata cache", which is the only evidence of
+// handleRemovalFromCache handles "Deleted partition a-0 from metadata cache", which is the only evidence of
 // a topic deletion in a broker's own log.
-func (k *logCluster) removedFromCache(text string, match []string) {
+func (k *logCluster) handleRemovalFromCache(text string, match []string) {
 	topic := logtext.Partition(match[1]).Topic
 	if !k.KnowsTopic(topic) {
 		return

@@ -70,8 +70,8 @@ type stateFields struct {
 	isrMembers []int32
 }
 
-// fieldsIn finds the fields in line, by looking for a label before each separator.
-func fieldsIn(line string) stateFields {
+// scanStateFields finds the fields in line, by looking for a label before each separator.
+func scanStateFields(line string) stateFields {
 	f := stateFields{line: line}
 	for i := 1; i < len(line); i++ {
 		if line[i] != '=' && line[i] != ':' {

@@ -12,7 +12,7 @@ import (
 	"kstate/model"
 )
 
-// For speed, fieldsIn scans a log line for a partition's state by hand. On random lines, it must find
+// For speed, scanStateFields scans a log line for a partition's state by hand. On random lines, it must find
 // the same as these regular expressions.
 var (
 	leaderPattern         = regexp.MustCompile(`(?:Leader:|leader=|"leader":)(-?\d+)`)
@@ -34,7 +34,7 @@ func TestFieldScannerAgreesWithRegularExpressions(t *testing.T) {
 			linesWithLeadership++
 		}
 
-		scanned := fieldsIn(line)
+		scanned := scanStateFields(line)
 
 		if got := scanned.leadership(); !reflect.DeepEqual(got, wantLeadership) {
 			t.Fatalf("%s: got the leadership %+v, want %+v", line, got, wantLeadership)

@@ -26,8 +26,8 @@ type isrChange struct {
 	leader         int32   // unnamedLeader if the controller logged the change
 	oldISR         []int32 // nil in a write
 	newISR         []int32
-	partitionEpoch int32         // after the write; notLogged in a proposal
-	details        *announcement // nil in a write whose proposal isn't in the logs
+	partitionEpoch int32               // after the write; notLogged in a proposal
+	details        *isrProposalDetails // nil in a write whose proposal isn't in the logs
 }
 
 // parseISRProposal returns the proposal in the current line. The text after the new ISR is in rest.
@@ -41,7 +41,7 @@ func (k *logCluster) parseISRProposal(tp model.TopicPartition, leader int32, old
 		oldISR:         oldMembers,
 		newISR:         logtext.Numbers(newISR),
 		partitionEpoch: notLogged,
-		details:        &announcement{oldISR: oldMembers, lagByFollower: parseFollowerLags(rest)},
+		details:        &isrProposalDetails{oldISR: oldMembers, lagByFollower: parseFollowerLags(rest)},
 	}
 }
 

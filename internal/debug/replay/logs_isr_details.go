@@ -9,12 +9,12 @@ import (
 	"kstate/model"
 )
 
-// An announcement holds what a leader logs only when it proposes an ISR change, and not when
+// An isrProposalDetails holds what a leader logs only when it proposes an ISR change, and not when
 // the change is written. Newer releases include the log end offsets, all on one line:
 //
 //	Shrinking ISR from 5,6 to 5. Leader: (highWatermark: 50, endOffset: 90).
 //	Out of sync replicas: (brokerId: 6, endOffset: 50).
-type announcement struct {
+type isrProposalDetails struct {
 	oldISR        []int32
 	lagByFollower map[int32]int64 // in offsets, for the dropped followers; nil if not logged
 }
@@ -49,7 +49,7 @@ func parseFollowerLags(text string) map[int32]int64 {
 //	leader 5, ISR 5,6 -> 5; broker 6 dropped out, 40 offsets behind
 //
 // If before is nil, it is taken to differ from after only in its ISR.
-func (d *announcement) describe(before, after *model.LeaderIsrAndControllerEpoch) string {
+func (d *isrProposalDetails) describe(before, after *model.LeaderIsrAndControllerEpoch) string {
 	if before == nil {
 		before = new(*after)
 		before.ISR = d.oldISR

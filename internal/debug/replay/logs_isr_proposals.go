@@ -31,9 +31,9 @@ type isrProposals struct {
 	assumed     *isrChange                          // a proposal that is assumed to succeed, or nil
 }
 
-// noteConfirming adds the broker that logged text to the confirming set, if text gives the
+// addIfConfirming adds the broker that logged text to the confirming set, if text gives the
 // outcome of an ISR change. It is called for each line before playback begins.
-func noteConfirming(confirming map[int32]bool, text string) {
+func addIfConfirming(confirming map[int32]bool, text string) {
 	if !strings.HasPrefix(text, "[Partition ") {
 		return
 	}
@@ -49,7 +49,7 @@ func noteConfirming(confirming map[int32]bool, text string) {
 
 // addProposal keeps a leader's proposal until its outcome is known.
 func (k *logCluster) addProposal(proposal *isrChange) {
-	k.applyAssumedChange()
+	k.applyAssumedProposal()
 
 	if k.proposals.confirming[proposal.leader] {
 		k.proposals.unconfirmed[proposal.tp] = proposal
@@ -67,7 +67,7 @@ func (k *logCluster) takeProposal(tp model.TopicPartition, leader int32) *isrCha
 	}
 
 	// The line isn't about the assumed proposal, so that one hasn't failed.
-	k.applyAssumedChange()
+	k.applyAssumedProposal()
 
 	if unconfirmed := k.proposals.unconfirmed[tp]; unconfirmed != nil && unconfirmed.leader == leader {
 		delete(k.proposals.unconfirmed, tp)
@@ -76,18 +76,18 @@ func (k *logCluster) takeProposal(tp model.TopicPartition, leader int32) *isrCha
 	return nil
 }
 
-// applyAssumedChange applies the proposal that is assumed to succeed, if there is one. It is
+// applyAssumedProposal applies the proposal that is assumed to succeed, if there is one. It is
 // called when a later line or the end of the logs shows that no failure followed the proposal.
-func (k *logCluster) applyAssumedChange() {
+func (k *logCluster) applyAssumedProposal() {
 	if assumed := k.proposals.assumed; assumed != nil {
 		k.proposals.assumed = nil
 		k.applyISRChange(assumed)
 	}
 }
 
-// reportUnconfirmed emits a remark for each proposal that is still unconfirmed when the
+// reportUnconfirmedProposals emits a remark for each proposal that is still unconfirmed when the
 // logs end, unless its partition has changed or been deleted since.
-func (k *logCluster) reportUnconfirmed() {
+func (k *logCluster) reportUnconfirmedProposals() {
 	for _, tp := range slices.SortedFunc(maps.Keys(k.proposals.unconfirmed), model.TopicPartition.Compare) {
 		proposal := k.proposals.unconfirmed[tp]
 		known := k.LoggedLeadership(tp)

@@ -16,7 +16,7 @@ import (
 // one about a LeaderAndIsr or UpdateMetadata request. The partition's name is in m[1].
 func (k *logCluster) handlePartitionState(text string, m []string) {
 	tp := logtext.Partition(m[1])
-	fields := fieldsIn(text)
+	fields := scanStateFields(text)
 	logged := fields.leadership()
 	if logged == nil {
 		return

@@ -65,12 +65,12 @@ func newLogCluster(p *Player, extent triage.Extent, confirming map[int32]bool) *
 // read processes the next log line.
 //
 // Some leaders log the outcome of an ISR change only if it fails. Such a change is held back until
-// the next recognized line, which is why read calls applyAssumedChange before it acts on one.
+// the next recognized line, which is why read calls applyAssumedProposal before it acts on one.
 func (k *logCluster) read(line *kafkalog.Line) {
 	k.line = line
 	k.entry = Entry{Record: history.Record{At: line.At}}
 	if k.player.isPastEnd(line.At) {
-		k.applyAssumedChange()
+		k.applyAssumedProposal()
 		k.player.emit(k.entry) // An entry past the end stops playback.
 		return
 	}
@@ -91,13 +91,13 @@ func (k *logCluster) read(line *kafkalog.Line) {
 	}
 
 	if result, consumed := k.triage.Read(line, text); consumed {
-		k.applyAssumedChange()
+		k.applyAssumedProposal()
 		k.emitTriageResult(result)
 		return
 	}
 
 	if rule, submatches := lineRules.Match(text); rule != nil {
-		k.applyAssumedChange()
+		k.applyAssumedProposal()
 		rule.Read(k, text, submatches)
 	}
 }

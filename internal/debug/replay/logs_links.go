@@ -65,13 +65,13 @@ func (k *logCluster) handleBrokerConnected(text string, _ []string) {
 		l.controller, l.broker, failedFor))
 }
 
-// forgetUnreached stops tracking the failed connections that their controller no longer retries.
-func (k *logCluster) forgetUnreached(isAbandoned func(link) bool) {
+// forgetFailingLinks stops tracking the failed connections that their controller no longer retries.
+func (k *logCluster) forgetFailingLinks(isAbandoned func(link) bool) {
 	maps.DeleteFunc(k.failingSince, func(l link, _ int64) bool { return isAbandoned(l) })
 }
 
-// reportUnreached emits a remark for each connection that is still failing when the logs end.
-func (k *logCluster) reportUnreached() {
+// reportFailingLinks emits a remark for each connection that is still failing when the logs end.
+func (k *logCluster) reportFailingLinks() {
 	k.entry = Entry{Record: history.Record{At: k.player.now}}
 	for _, l := range slices.SortedFunc(maps.Keys(k.failingSince), compareLinks) {
 		k.remark(fmt.Sprintf("the logs end, and do not show that controller %d reached broker %d after its warning",

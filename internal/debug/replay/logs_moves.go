@@ -22,7 +22,7 @@ import (
 //	Successfully updated assignment of partition orders-0 to ReplicaAssignment(replicas=1,2, ...)
 func (k *logCluster) handleAssignmentUpdate(text string, m []string) {
 	tp := logtext.Partition(m[1])
-	fields := fieldsIn(text)
+	fields := scanStateFields(text)
 	k.remark(text)
 	k.updateReplicas(tp, fields.replicas())
 

@@ -45,7 +45,7 @@ func (k *logCluster) handlePartitionTransition(text string, m []string) {
 	if !ok {
 		return // The partition's name or a state is invalid.
 	}
-	fields := fieldsIn(text)
+	fields := scanStateFields(text)
 	transition.Leadership = fields.leadership()
 
 	// If a topic that is queued for deletion is created again, the deletion must have completed,

@@ -31,21 +31,21 @@ var lineRules = logtext.NewRules([]logtext.Rule[*logCluster]{
 
 	// The live brokers and the controller's election.
 	rule("all live brokers: ", regex(`^([\d,]*)`),
-		(*logCluster).brokersListed),
+		(*logCluster).handleActiveBrokers),
 	rule("Currently active brokers in the cluster: ", regex(`^\w*\(([\d, ]*)`),
-		(*logCluster).brokersListed),
+		(*logCluster).handleActiveBrokers),
 	rule("successfully elected as the controller", regex(`^(?:. Epoch incremented to (\d+))?`),
-		(*logCluster).elected),
+		(*logCluster).handleElected),
 
 	// Topic deletions.
 	rule("Starting topic deletion for topics ", regex(`^([\w.,-]+)`),
-		(*logCluster).deletionsRequested),
+		(*logCluster).handleDeletionRequests),
 	rule("List of topics to be deleted:", regex(`^ ?([\w.,-]*)`),
-		(*logCluster).deletionsInherited),
+		(*logCluster).handleDeletionsInherited),
 	rule("List of topics ineligible for deletion:", regex(`^ ?([\w.,-]*)`),
 		(*logCluster).handleIneligibleTopics),
 	rule("Handling deletion for topics ", regex(`^([\w.,-]+)`),
-		(*logCluster).deletionsHandled),
+		(*logCluster).handleDeletionStart),
 	rule("Halted deletion of topics ", regex(`^([\w.,-]+)(?: due to (\w+))?`),
 		(*logCluster).handleDeletionsHalted),
 	rule("Not retrying deletion of topic ", regex(`^([\w.-]+)`),
@@ -63,17 +63,17 @@ var lineRules = logtext.NewRules([]logtext.Rule[*logCluster]{
 	rule("Deletion of topic ", regex(`^([\w.-]+) \(re\)started`),
 		(*logCluster).handleDeletionResumed),
 	rule("Deletion of topic ", regex(`^([\w.-]+) successfully completed`),
-		(*logCluster).deletionDone),
+		(*logCluster).handleDeletionDone),
 	rule("eleted partition ", scanf("%p from metadata cache"),
-		(*logCluster).removedFromCache),
+		(*logCluster).handleRemovalFromCache),
 
 	// Controlled shutdowns, new topics and leader elections.
 	rule("Shutting down broker ", regex(`^\d+`),
-		(*logCluster).shutdownBegun),
+		(*logCluster).handleShutdownStart),
 	rule("New topics: ", regex(`^\[\w*\(([^)]+)`),
-		(*logCluster).topicsCreated),
+		(*logCluster).handleNewTopics),
 	rule("replica leader election ", regex(`^(?:\(\w+\) )?for partitions [\w[]`),
-		(*logCluster).leaderElectionBegun),
+		(*logCluster).handleLeaderElectionStart),
 
 	// Reassignments. The handlers with "Old" in their names are for releases before Kafka 2.4.
 	rule("updated assignment of partition ", regex(`^`+partitionGroup),
@@ -97,7 +97,7 @@ var lineRules = logtext.NewRules([]logtext.Rule[*logCluster]{
 	rule(" for sending state change requests", anything,
 		(*logCluster).handleBrokerConnected),
 	rule("esigned", regex(`^(?: as the controller)?$`),
-		(*logCluster).resigned),
+		(*logCluster).handleResigned),
 
 	// Any other line that names a partition may contain its state. These rules are the most general.
 	rule("Partition ", scanf("%p state changed to"),

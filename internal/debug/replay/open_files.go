@@ -20,24 +20,24 @@ import (
 // Either kind of recording may consist of several files. A bundle's files have fixed names and share
 // a directory. A journal named "j" may have older, rotated files named "j.1", "j.2" and so on.
 type recordingFiles struct {
-	bundles  map[string]bundleFiles // by directory
-	journals map[string]keptFile    // by file name
-	readErr  error                  // about the first file that couldn't be read
+	bundles  map[string]bundleFiles    // by directory
+	journals map[string]rereadableFile // by file name
+	readErr  error                     // about the first file that couldn't be read
 }
 
-// A keptFile is a file that can be read again, even if it came from a pipe or an archive.
-type keptFile struct {
+// A rereadableFile is a file that can be read again, even if it came from a pipe or an archive.
+type rereadableFile struct {
 	userfile.Source       // the readable part of the file
 	damage          error // what cut the read short, if anything
 }
 
 func newRecordingFiles() *recordingFiles {
-	return &recordingFiles{bundles: map[string]bundleFiles{}, journals: map[string]keptFile{}}
+	return &recordingFiles{bundles: map[string]bundleFiles{}, journals: map[string]rereadableFile{}}
 }
 
 // isBundleFileName reports whether name is one of the files that are needed to play a bundle.
 func isBundleFileName(name string) bool {
-	return name == versionsFile || name == treeFile || name == pastFile
+	return name == versionsFile || name == treeFile || name == historyFile
 }
 
 // isRecordingFile reports whether f looks like part of a journal or a bundle.
@@ -73,7 +73,7 @@ func (r *recordingFiles) add(f *userfile.File) error {
 // addJournalFile keeps an unpacked UTF-8 copy of as much of f as can be read.
 func (r *recordingFiles) addJournalFile(f *userfile.File) error {
 	readable, damage := f.AsUTF8().Copy()
-	r.journals[f.Name] = keptFile{Source: readable, damage: damage}
+	r.journals[f.Name] = rereadableFile{Source: readable, damage: damage}
 	return damage
 }
 
@@ -85,7 +85,7 @@ func (r *recordingFiles) addBundleFile(f *userfile.File) error {
 	}
 
 	readable, damage := f.Keep()
-	r.bundles[dir][name] = keptFile{Source: readable, damage: damage}
+	r.bundles[dir][name] = rereadableFile{Source: readable, damage: damage}
 	return damage
 }
 
@@ -177,7 +177,7 @@ func (r *recordingFiles) openJournal(newest string) (*Source, error) {
 func (r *recordingFiles) warnOfDamagedJournals(p *Player) {
 	for _, name := range slices.Sorted(maps.Keys(r.journals)) {
 		if damage := r.journals[name].damage; damage != nil {
-			p.Doubt("damaged", fmt.Sprintf("%s: %v", name, damage))
+			p.Warn("damaged", fmt.Sprintf("%s: %v", name, damage))
 		}
 	}
 }

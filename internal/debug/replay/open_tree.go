@@ -16,7 +16,7 @@ func HoldsTree(path string) bool {
 		return false
 	}
 
-	recognized, err := userfile.Parse(TreeOf(from), limit.Tree, paste.Recognizes)
+	recognized, err := userfile.Parse(TreeFileOf(from), limit.Tree, paste.Recognizes)
 	return err == nil && recognized
 }
 

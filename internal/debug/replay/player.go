@@ -32,16 +32,16 @@ type Player struct {
 	settings       []model.SettingValue // the recorded controller's settings
 	bundleSettings *config.Broker       // the settings given when a bundle was made
 	bundleAnswers  state.BrokerAnswers  // the broker responses stored in a bundle
-	remark         string               // a note for the operator that isn't about missing data
+	operatorNote   string               // a note for the operator that isn't about missing data
 	summary        []frame.SummaryEntry // the summary of Kafka's logs, once they have been played
 
 	// The progress of playback.
-	ctx         context.Context
-	now         int64  // the time of the latest entry
-	firstTreeAt int64  // the time of the first znode tree; 0 if there has been none
-	position    uint64 // the number of entries emitted
-	doubtCount  int    // the number of warnings, except those about a half-written ("torn") end of a file
-	err         error  // why playback must stop
+	ctx          context.Context
+	now          int64  // the time of the latest entry
+	firstTreeAt  int64  // the time of the first znode tree; 0 if there has been none
+	position     uint64 // the number of entries emitted
+	warningCount int    // the number of warnings, except those about a half-written ("torn") end of a file
+	err          error  // why playback must stop
 }
 
 // A clusterState tracks the state of the cluster while a Source is being played.
@@ -100,15 +100,15 @@ func (p *Player) emit(e Entry) {
 	p.err = p.visit(&e)
 }
 
-// Doubt emits a warning that data is damaged or missing at the current point in the history. The
+// Warn emits a warning that data is damaged or missing at the current point in the history. The
 // kind is a word such as "torn", "damaged" or "missing".
-func (p *Player) Doubt(kind, text string) {
+func (p *Player) Warn(kind, text string) {
 	if kind != string(kafkalog.Torn) {
-		p.doubtCount++
+		p.warningCount++
 	}
 
 	warning := &model.Log{Logger: "kstate", Level: model.Warn, Text: text}
-	p.emit(Entry{Record: history.Record{At: p.now, Step: warning}, Doubt: kind})
+	p.emit(Entry{Record: history.Record{At: p.now, Step: warning}, WarningKind: kind})
 }
 
 // isPastEnd reports whether the given time is after the requested time range.

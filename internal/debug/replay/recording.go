@@ -13,26 +13,26 @@ import (
 	"kstate/model/znode"
 )
 
-// PastOptions specifies which recording to open and which part of it to use.
-type PastOptions struct {
+// RecordingOptions specifies which recording to open and which part of it to use.
+type RecordingOptions struct {
 	// The recording. Set one of these four fields.
-	File  userfile.Source   // a journal or a bundle
-	Files []userfile.Source // a journal, a bundle or Kafka's logs, recognized by their contents
-	Logs  []userfile.Source // Kafka's log files
-	Data  []userfile.Source // ZooKeeper's snapshots and transaction logs
+	File          userfile.Source   // a journal or a bundle
+	Files         []userfile.Source // a journal, a bundle or Kafka's logs, recognized by their contents
+	Logs          []userfile.Source // Kafka's log files
+	ZooKeeperData []userfile.Source // ZooKeeper's snapshots and transaction logs
 
 	// The part to use. From, To and At are as the user typed them: a date and time, a time of day
 	// such as "14:30" or, for ZooKeeper's data only, a zxid.
 	source.ReplayOptions        // From, To and Chroot
 	At                   string // the point at which the dashboard opens; empty for the end
-	Only                 string // the path of the one partition state znode that matters; empty for all znodes
+	OnlyPath             string // the path of the one partition state znode that matters; empty for all znodes
 
-	Say   func(string)   // receives notes about minor things that were skipped or guessed in Kafka's logs
-	Given *config.Broker // broker settings that the recording doesn't show; may be nil
+	Notify       func(string)   // receives notes about minor things that were skipped or guessed in Kafka's logs
+	BrokerConfig *config.Broker // broker settings that the recording doesn't show; may be nil
 
 	// These apply only to ZooKeeper's data.
-	Derive          bool // infer the controller's state transitions from its writes
-	MaxTransactions int  // the most successful writes to play up to At; 0 for no limit
+	InferTransitions bool // infer the controller's state transitions from its writes
+	MaxTransactions  int  // the most successful writes to play up to At; 0 for no limit
 }
 
 // A Recording is an opened Source together with the time range and starting point that the user chose.
@@ -44,8 +44,8 @@ type Recording struct {
 
 // OpenRecording opens the recording that opt specifies. It returns a source.EmptyRangeError if
 // opt.To is before opt.From.
-func OpenRecording(ctx context.Context, opt PastOptions) (*Recording, error) {
-	if opt.Data != nil {
+func OpenRecording(ctx context.Context, opt RecordingOptions) (*Recording, error) {
+	if opt.ZooKeeperData != nil {
 		return openTransactions(ctx, opt)
 	}
 
@@ -71,13 +71,13 @@ func OpenRecording(ctx context.Context, opt PastOptions) (*Recording, error) {
 }
 
 // openFiles opens the journal, bundle or Kafka logs that opt specifies.
-func openFiles(ctx context.Context, opt PastOptions) (*Source, error) {
-	topic := znode.ParsePath(opt.Only).Topic // empty for all topics
+func openFiles(ctx context.Context, opt RecordingOptions) (*Source, error) {
+	topic := znode.ParsePath(opt.OnlyPath).Topic // empty for all topics
 	switch {
 	case opt.Logs != nil:
-		return Logs(ctx, opt.Logs, topic, time.Local, opt.Say)
+		return Logs(ctx, opt.Logs, topic, time.Local, opt.Notify)
 	case opt.Files != nil:
-		return openAny(ctx, opt.Files, kafkalog.Options{Zone: time.Local, About: topic}, opt.Say)
+		return openAny(ctx, opt.Files, kafkalog.Options{Zone: time.Local, About: topic}, opt.Notify)
 	}
 	return Open(opt.File)
 }
@@ -85,7 +85,7 @@ func openFiles(ctx context.Context, opt PastOptions) (*Source, error) {
 // referenceTime returns the latest time that a time of day in opt, such as "14:30", can refer to.
 // That depends on when s ends. Finding the end takes a whole playback, so it is done only if opt has
 // a time of day. referenceTime fails if opt has a zxid, which s can't be searched for.
-func referenceTime(s *Source, opt PastOptions) (time.Time, error) {
+func referenceTime(s *Source, opt RecordingOptions) (time.Time, error) {
 	var endMillis int64
 	for _, text := range []string{opt.From, opt.To, opt.At} {
 		point, _ := source.ParseMoment(text) // a syntax error is reported when text is parsed again
@@ -96,7 +96,7 @@ func referenceTime(s *Source, opt PastOptions) (time.Time, error) {
 		isTimeOfDay := point.Daily
 		if isTimeOfDay && endMillis == 0 {
 			var err error
-			endMillis, err = s.Ends()
+			endMillis, err = s.EndMillis()
 			if err != nil {
 				return time.Time{}, err
 			}
@@ -130,9 +130,9 @@ func parseOpeningPoint(latest time.Time, text string) (*source.Moment, error) {
 	return start, err
 }
 
-// Opens reports whether e comes after r.At, the point in the recording where the dashboard opens.
+// IsAfterOpening reports whether e comes after r.At, the point in the recording where the dashboard opens.
 // It returns false if r.At is nil.
-func (r *Recording) Opens(e *Entry) bool {
+func (r *Recording) IsAfterOpening(e *Entry) bool {
 	if r.At == nil {
 		return false
 	}

@@ -47,7 +47,7 @@ func sourceOfWrites(initial, writes []model.Znode) *Source {
 			tree.Apply(&node)
 		}
 		const startMillis, inferSteps = 1, true
-		playback := p.Begin(tree, startMillis, inferSteps)
+		playback := p.BeginZnodes(tree, startMillis, inferSteps)
 		defer playback.Close()
 
 		for i, node := range writes {

@@ -28,18 +28,18 @@ type Entry struct {
 
 	// The kind of problem, such as "damaged" or "missing", if the entry is a warning about the
 	// recording itself. It is empty for all other entries.
-	Doubt string
+	WarningKind string
 
 	// These are set only for entries from Kafka's logs.
-	failure   *triage.Failure // the warning or error that was logged, if any
-	announced *announcement   // what the leader logged when it proposed this ISR change, if anything
+	failure   *triage.Failure     // the warning or error that was logged, if any
+	announced *isrProposalDetails // what the leader logged when it proposed this ISR change, if anything
 }
 
 // A Span is a time range in Unix milliseconds. A zero From or To leaves that end unbounded.
 type Span struct{ From, To int64 }
 
-// Ends plays s and returns the time of its last record in Unix milliseconds.
-func (s *Source) Ends() (int64, error) {
+// EndMillis plays s and returns the time of its last record in Unix milliseconds.
+func (s *Source) EndMillis() (int64, error) {
 	p := &Player{visit: func(*Entry) error { return nil }}
 	err := p.play(s)
 	return p.now, err
@@ -57,7 +57,7 @@ func (s *Source) Lines(span Span, yield func(*Line) error) ([]frame.SummaryEntry
 
 	produceLines := func(put pipeline.Put[*Line]) error {
 		p.visit = func(e *Entry) error {
-			isWarning := e.Doubt != ""
+			isWarning := e.WarningKind != ""
 			if e.At < span.From && !isWarning {
 				return nil
 			}
@@ -83,4 +83,4 @@ func (p *Player) emitIfStepFailed(step model.Step, result model.Result) {
 }
 
 // isRecordingWarning reports whether e warns that a part of the recording is damaged or missing.
-func isRecordingWarning(e *Entry) bool { return e.Doubt != "" }
+func isRecordingWarning(e *Entry) bool { return e.WarningKind != "" }

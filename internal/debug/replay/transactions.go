@@ -10,13 +10,13 @@ import (
 	"kstate/model/frame"
 )
 
-// TransactionBytes is roughly the memory that one transaction takes in a loaded history, including
+// BytesPerTransaction is roughly the memory that one transaction takes in a loaded history, including
 // its snapshot of the cluster and the state transitions inferred from it.
-const TransactionBytes = 10_000
+const BytesPerTransaction = 10_000
 
 // openTransactions opens ZooKeeper's snapshots and transaction logs as a Recording.
-func openTransactions(ctx context.Context, opt PastOptions) (*Recording, error) {
-	data, err := source.OpenDataDir(opt.Data, opt.Chroot, opt.At)
+func openTransactions(ctx context.Context, opt RecordingOptions) (*Recording, error) {
+	data, err := source.OpenDataDir(opt.ZooKeeperData, opt.Chroot, opt.At)
 	if err != nil {
 		return nil, err
 	}
@@ -42,8 +42,8 @@ func openTransactions(ctx context.Context, opt PastOptions) (*Recording, error) 
 		t := &transactionPlayer{
 			describer:  newDescriber(chroot),
 			player:     p,
-			inferSteps: opt.Derive,
-			onlyPath:   opt.Only,
+			inferSteps: opt.InferTransitions,
+			onlyPath:   opt.OnlyPath,
 			window:     writeWindow{size: opt.MaxTransactions, lastZxid: openingZxid},
 		}
 		return t.play(dir, played)
@@ -70,7 +70,7 @@ func chrootZnode(chroot string) string { return max(chroot, "/") }
 
 // transactionRanges returns the range of zxids to play, and the time range to show. The latter is
 // unbounded unless some of what is played must be hidden.
-func transactionRanges(dir *datadir.Dir, opt PastOptions) (played source.Span, shown Span, err error) {
+func transactionRanges(dir *datadir.Dir, opt RecordingOptions) (played source.Span, shown Span, err error) {
 	played, err = source.SpanOf(dir, opt.From, opt.To)
 	if err != nil {
 		return source.Span{}, Span{}, err
@@ -78,7 +78,7 @@ func transactionRanges(dir *datadir.Dir, opt PastOptions) (played source.Span, s
 
 	from, _, _ := source.ParseRange(source.LatestIn(dir), opt.From, opt.To) // SpanOf has checked the range
 	startsAtTime := from != nil && !from.IsZxid
-	if opt.Only != "" && startsAtTime {
+	if opt.OnlyPath != "" && startsAtTime {
 		// A single partition's history needs its initial state even if the time range has no
 		// transactions. So play one more transaction at the start, but don't show it.
 		played.From = max(1, played.From-1)

@@ -22,7 +22,7 @@ func newDescriber(chroot string) *describer {
 
 // describe returns a description of the step's transaction, or nil if a chroot was given and the
 // transaction involves neither the brokers nor the znodes of that cluster.
-func (d *describer) describe(step *datadir.Step) *Replayed {
+func (d *describer) describe(step *datadir.Step) *Transaction {
 	txn := step.Txn
 	broker := d.resolveBroker(step)
 	isRelevant := d.chroot == "" || broker != nil || d.touchesCluster(txn)
@@ -30,7 +30,7 @@ func (d *describer) describe(step *datadir.Step) *Replayed {
 		return nil
 	}
 
-	description := &Replayed{
+	description := &Transaction{
 		Zxid:    source.Hex(txn.Zxid),
 		At:      txn.Time,
 		Session: source.Hex(txn.Session),
@@ -50,10 +50,10 @@ func (d *describer) describe(step *datadir.Step) *Replayed {
 	return description
 }
 
-func describeOps(ops []datadir.Op) []ReplayedOp {
-	var described []ReplayedOp
+func describeOps(ops []datadir.Op) []TransactionOp {
+	var described []TransactionOp
 	for _, op := range ops {
-		description := ReplayedOp{Type: op.Type.String(), Path: op.Path}
+		description := TransactionOp{Type: op.Type.String(), Path: op.Path}
 		if op.Type == datadir.Refused {
 			description.Error = op.Code.String()
 		}

@@ -11,14 +11,14 @@ import (
 // ListTransactions reports, in order, each ZooKeeper transaction in dir that opt selects and each
 // problem found in the data. It calls report(txn, nil) for a transaction and report(nil, warning) for
 // a problem. It returns a source.EmptyRangeError if opt.To is before opt.From.
-func ListTransactions(dir *datadir.Dir, opt source.ReplayOptions, report func(*Replayed, *ReplayedDoubt) error) error {
+func ListTransactions(dir *datadir.Dir, opt source.ReplayOptions, report func(*Transaction, *DataWarning) error) error {
 	span, err := source.SpanOf(dir, opt.From, opt.To)
 	if err != nil {
 		return err
 	}
 
 	if span.StartMissing {
-		warning := &ReplayedDoubt{
+		warning := &DataWarning{
 			Doubt: string(datadir.Missing),
 			What:  fmt.Sprintf("the logs begin only at %s", dir.First),
 		}
@@ -42,20 +42,20 @@ func ListTransactions(dir *datadir.Dir, opt source.ReplayOptions, report func(*R
 	return dir.Replay(span.From, span.To, firstPass, secondPass)
 }
 
-// A Replayed is a ZooKeeper transaction in the form that "kstate replay" prints. It omits raw znode
+// A Transaction is a ZooKeeper transaction in the form that "kstate replay" prints. It omits raw znode
 // data, which may contain secrets.
-type Replayed struct {
+type Transaction struct {
 	Zxid    string `json:"zxid"`             // in hexadecimal, such as "0x3f"
 	At      int64  `json:"at"`               // Unix milliseconds
 	Session string `json:"session"`          // in hexadecimal
 	Broker  *int32 `json:"broker,omitempty"` // the broker that owns the session, if known
 	Cxid    int32  `json:"cxid"`             // the request's number within its session
 
-	Type    string       `json:"type"`
-	Path    string       `json:"path,omitempty"`    // set for a single operation
-	Ops     []ReplayedOp `json:"ops,omitempty"`     // set for a multi transaction
-	Deleted []string     `json:"deleted,omitempty"` // the ephemeral znodes of a session that ends
-	Failed  bool         `json:"failed,omitempty"`
+	Type    string          `json:"type"`
+	Path    string          `json:"path,omitempty"`    // set for a single operation
+	Ops     []TransactionOp `json:"ops,omitempty"`     // set for a multi transaction
+	Deleted []string        `json:"deleted,omitempty"` // the ephemeral znodes of a session that ends
+	Failed  bool            `json:"failed,omitempty"`
 
 	What  string `json:"what"`            // the transaction's effect, in words
 	Doubt string `json:"doubt,omitempty"` // "undecided" or "lost" if it may not have taken effect
@@ -66,7 +66,7 @@ const noZooKeeperSession = "0x0"
 
 // Who returns the transaction's author for display: "broker 2" if the session's owner is known,
 // "ZooKeeper" if there is no session, and otherwise the session, as in "session 0x1000a".
-func (t *Replayed) Who() string {
+func (t *Transaction) Who() string {
 	switch {
 	case t.Broker != nil:
 		return fmt.Sprintf("broker %d", *t.Broker)
@@ -77,22 +77,22 @@ func (t *Replayed) Who() string {
 }
 
 // Text returns the transaction's effect for display, with any caveat: "(lost) broker 2 registers".
-func (t *Replayed) Text() string {
+func (t *Transaction) Text() string {
 	if t.Doubt != "" {
 		return "(" + t.Doubt + ") " + t.What
 	}
 	return t.What
 }
 
-// A ReplayedOp is one operation in a ZooKeeper multi transaction.
-type ReplayedOp struct {
+// A TransactionOp is one operation in a ZooKeeper multi transaction.
+type TransactionOp struct {
 	Type  string `json:"type"`
 	Path  string `json:"path,omitempty"`
 	Error string `json:"error,omitempty"`
 }
 
-// A ReplayedDoubt describes a part of ZooKeeper's data that is damaged, missing or uncertain.
-type ReplayedDoubt struct {
+// A DataWarning describes a part of ZooKeeper's data that is damaged, missing or uncertain.
+type DataWarning struct {
 	Doubt  string `json:"doubt"` // the kind of problem, such as "missing"
 	File   string `json:"file,omitempty"`
 	Offset int64  `json:"offset,omitempty"` // the position in File
@@ -101,8 +101,8 @@ type ReplayedDoubt struct {
 	What   string `json:"what"`             // the problem, in words
 }
 
-func warningOfAnomaly(a *datadir.Anomaly) *ReplayedDoubt {
-	warning := &ReplayedDoubt{Doubt: string(a.Kind), File: a.File, Offset: a.Offset, What: a.String()}
+func warningOfAnomaly(a *datadir.Anomaly) *DataWarning {
+	warning := &DataWarning{Doubt: string(a.Kind), File: a.File, Offset: a.Offset, What: a.String()}
 	if hasZxidRange := a.To != 0; hasZxidRange {
 		warning.From = source.Hex(a.From)
 		warning.To = source.Hex(a.To)

@@ -27,7 +27,7 @@ type transactionPlayer struct {
 
 	// Both are nil before the first transaction. A gap in the logs replaces them.
 	server  *datadir.State // all of ZooKeeper's data, which datadir updates in place
-	cluster *Znodes        // plays the writes to the Kafka cluster's part of that data
+	cluster *ZnodePlayer   // plays the writes to the Kafka cluster's part of that data
 
 	pending      pendingWrite
 	warnedOfSkip bool // the user has been told that window excludes some transactions
@@ -67,7 +67,7 @@ func (t *transactionPlayer) visit(step datadir.Step) error {
 
 	switch anomaly := step.Doubt; {
 	case anomaly != nil:
-		t.player.Doubt(string(anomaly.Kind), anomaly.String())
+		t.player.Warn(string(anomaly.Kind), anomaly.String())
 	case t.window.includes(step.Txn.Zxid):
 		// The state is a different object only at the first transaction and after a gap.
 		if step.Before != t.server {
@@ -75,7 +75,7 @@ func (t *transactionPlayer) visit(step datadir.Step) error {
 		}
 		t.setPending(&step)
 	case !t.warnedOfSkip:
-		t.player.Doubt(string(datadir.Cut), Earlier)
+		t.player.Warn(string(datadir.Cut), BeginningDoesNotFit)
 		t.warnedOfSkip = true
 	}
 	return t.player.Err()
@@ -87,7 +87,7 @@ func (t *transactionPlayer) restartFrom(step *datadir.Step) {
 	t.server = step.Before
 
 	treeIsComplete := step.Whole
-	t.cluster = t.player.Begin(t.copyPlayedZnodes(), step.Txn.Time, t.inferSteps && treeIsComplete)
+	t.cluster = t.player.BeginZnodes(t.copyPlayedZnodes(), step.Txn.Time, t.inferSteps && treeIsComplete)
 	if !treeIsComplete {
 		t.warnOfMissingData(fmt.Sprintf(
 			"no snapshot has the tree before %s, so only what is written from there on is shown",
@@ -108,7 +108,7 @@ func (t *transactionPlayer) copyPlayedZnodes() znodes.Tree {
 }
 
 func (t *transactionPlayer) warnOfMissingData(text string) {
-	t.player.Doubt(string(datadir.Missing), text)
+	t.player.Warn(string(datadir.Missing), text)
 }
 
 // setPending makes the step's transaction the pending write, if it changes the cluster's znodes.

@@ -11,13 +11,13 @@ import (
 	"kstate/model/history"
 )
 
-// A Znodes plays writes to a Kafka cluster's znodes, and tracks the cluster's state as it goes. Paths
+// A ZnodePlayer plays writes to a Kafka cluster's znodes, and tracks the cluster's state as it goes. Paths
 // don't include the chroot, and times are Unix milliseconds.
 //
 // The writes don't show the steps that the controller took, such as state transitions. If those are
 // wanted, the writes are also fed to a shadow: a simulated controller that follows the writes and
 // infers the steps behind them.
-type Znodes struct {
+type ZnodePlayer struct {
 	leadershipTree // has the current znodes, in its field tree
 	player         *Player
 
@@ -29,10 +29,10 @@ type Znodes struct {
 	snapshot *history.Moment // the current state; reset to nil by each change
 }
 
-// Begin starts playback from the given znodes at the given time. If inferSteps is true, playback also
+// BeginZnodes starts playback from the given znodes at the given time. If inferSteps is true, playback also
 // infers the controller's steps from its writes. The caller must close the result.
-func (p *Player) Begin(tree znodes.Tree, at int64, inferSteps bool) *Znodes {
-	z := &Znodes{leadershipTree: leadershipTree{tree: tree}, player: p}
+func (p *Player) BeginZnodes(tree znodes.Tree, at int64, inferSteps bool) *ZnodePlayer {
+	z := &ZnodePlayer{leadershipTree: leadershipTree{tree: tree}, player: p}
 	if inferSteps {
 		withCallStacks := p.forDashboard
 		z.shadow = new(shadow.NewTrail(z.tree.Fork(), at, withCallStacks))
@@ -44,11 +44,11 @@ func (p *Player) Begin(tree znodes.Tree, at int64, inferSteps bool) *Znodes {
 	return z
 }
 
-func (z *Znodes) infersSteps() bool { return z.shadow != nil }
+func (z *ZnodePlayer) infersSteps() bool { return z.shadow != nil }
 
 // Write plays the transaction with the given zxid, and emits r as its record. Each element of changes
 // is the new state of a znode that the transaction changed.
-func (z *Znodes) Write(r history.Record, zxid int64, changes []model.Znode) {
+func (z *ZnodePlayer) Write(r history.Record, zxid int64, changes []model.Znode) {
 	// First emit what happened before this write.
 	if z.infersSteps() {
 		z.advanceShadow(r.At, shadowUpdatesOf(changes, zxid))
@@ -66,7 +66,7 @@ func (z *Znodes) Write(r history.Record, zxid int64, changes []model.Znode) {
 }
 
 // apply stores the changed znodes, unless playback has stopped.
-func (z *Znodes) apply(changes []model.Znode) {
+func (z *ZnodePlayer) apply(changes []model.Znode) {
 	if z.player.err != nil {
 		return
 	}
@@ -82,7 +82,7 @@ func (z *Znodes) apply(changes []model.Znode) {
 
 // advanceShadow runs the shadow up to the given time and emits the steps that it has inferred so far.
 // It then queues the updates, which the shadow processes in the next call.
-func (z *Znodes) advanceShadow(until int64, updates []shadow.Update) {
+func (z *ZnodePlayer) advanceShadow(until int64, updates []shadow.Update) {
 	for _, r := range z.shadow.Advance(until, updates) {
 		// The shadow waits briefly before it infers a step. The real controller didn't wait.
 		r.At = z.player.now
@@ -101,7 +101,7 @@ func shadowUpdatesOf(changes []model.Znode, zxid int64) []shadow.Update {
 // markStartOfReordering passes a change to z.reorders, and emits a marker if the change starts a
 // reordering of replicas. The dashboard folds the records between the start and end markers into one
 // event. No other consumer needs the markers.
-func (z *Znodes) markStartOfReordering(before, after model.Znode, at int64) {
+func (z *ZnodePlayer) markStartOfReordering(before, after model.Znode, at int64) {
 	if !z.infersSteps() || !z.player.forDashboard {
 		return
 	}
@@ -111,7 +111,7 @@ func (z *Znodes) markStartOfReordering(before, after model.Znode, at int64) {
 }
 
 // markEndOfReordering emits a marker if a reordering of replicas has ended by the given time.
-func (z *Znodes) markEndOfReordering(by int64) {
+func (z *ZnodePlayer) markEndOfReordering(by int64) {
 	if marker := z.reorders.End(by); marker != nil {
 		z.emitMarker(marker, z.player.now)
 	}
@@ -119,7 +119,7 @@ func (z *Znodes) markEndOfReordering(by int64) {
 
 // emitMarker is like Player.emit, but doesn't advance the player's position. That way, the other
 // records have the same positions in the dashboard as in Source.Lines.
-func (z *Znodes) emitMarker(marker *model.Remarked, at int64) {
+func (z *ZnodePlayer) emitMarker(marker *model.Remarked, at int64) {
 	p := z.player
 	if p.err != nil || p.isPastEnd(at) {
 		return
@@ -133,7 +133,7 @@ const closeDelayMillis = 1000
 
 // Close emits the controller steps that can be inferred from the last writes, and ends any reordering
 // that is in progress. It does nothing if z is nil.
-func (z *Znodes) Close() {
+func (z *ZnodePlayer) Close() {
 	if z == nil || !z.infersSteps() {
 		return
 	}
@@ -144,7 +144,7 @@ func (z *Znodes) Close() {
 }
 
 // annotate implements clusterState. If needed, it stores a snapshot of the cluster in r.Before.
-func (z *Znodes) annotate(r *history.Record, needsSnapshot bool) {
+func (z *ZnodePlayer) annotate(r *history.Record, needsSnapshot bool) {
 	if !needsSnapshot {
 		return
 	}

@@ -23,8 +23,8 @@ import (
 
 // writeBundle writes a bundle and opens it again. It also returns the content of all the bundle's files.
 func writeBundle(t *testing.T, opt replay.BundleOptions) (bundle *replay.Source, text string) {
-	opt.Last = time.Hour
-	opt.Bytes = ampleBytes
+	opt.HistoryDuration = time.Hour
+	opt.MaxHistoryBytes = ampleBytes
 	var zipped bytes.Buffer
 	mustSucceed(must(replay.CollectBundle(t.Context(), opt)).Write(t.Context(), &zipped))
 
@@ -71,7 +71,7 @@ func TestBundleHasNoSecrets(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			bundle, text := writeBundle(t, replay.BundleOptions{
 				Cluster:  source.File{Saved: state.SnapshotOf(cluster, nil)},
-				Versions: replay.Versions{Masked: tt.masked},
+				Metadata: replay.Versions{Masked: tt.masked},
 			})
 
 			if found := regexp.MustCompile(".{0,30}(" + tt.forbidden + ")").FindString(text); found != "" {
@@ -97,13 +97,13 @@ func TestBundleWithCutHistoryAdvisesOnlyWhatHelps(t *testing.T) {
 	}
 
 	bundle := must(replay.CollectBundle(t.Context(), replay.BundleOptions{
-		Cluster: source.File{Saved: state.NewSnapshot("")},
-		Past:    &replay.PastOptions{Logs: []userfile.Source{userfile.Stream("log", strings.NewReader(log.String()))}, Say: func(string) {}},
-		Last:    time.Hour,
-		Bytes:   100_000,
+		Cluster:         source.File{Saved: state.NewSnapshot("")},
+		Recording:       &replay.RecordingOptions{Logs: []userfile.Source{userfile.Stream("log", strings.NewReader(log.String()))}, Notify: func(string) {}},
+		HistoryDuration: time.Hour,
+		MaxHistoryBytes: 100_000,
 	}))
 
-	notices := fmt.Sprint(bundle.Past.Frame.Notices)
+	notices := fmt.Sprint(bundle.History.Frame.Notices)
 	if !strings.Contains(notices, "--history-size") || strings.Contains(notices, "--at") {
 		t.Errorf("got the notices %s, want the advice to raise --history-size, and none about --at", notices)
 	}

@@ -69,7 +69,7 @@ const allTopics = ""
 
 func ignoreNote(string) {}
 
-// dataDirectory returns the files of a ZooKeeper data directory, for replay.PastOptions.Data.
+// dataDirectory returns the files of a ZooKeeper data directory, for replay.RecordingOptions.ZooKeeperData.
 func dataDirectory(dir string) []userfile.Source { return []userfile.Source{userfile.Path(dir)} }
 
 // listLines returns the lines that "kstate replay" prints for source.

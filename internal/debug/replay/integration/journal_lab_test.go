@@ -49,8 +49,8 @@ func recordHangingDeletion(t *testing.T) string {
 // maskedBundleOf writes a bundle of the journal at path, with the given kinds of names masked.
 func maskedBundleOf(t *testing.T, path string, masked ...string) (bundle *replay.Source, text string) {
 	return writeBundle(t, replay.BundleOptions{
-		Past:     &replay.PastOptions{File: userfile.Path(path)},
-		Versions: replay.Versions{Masked: masked},
+		Recording: &replay.RecordingOptions{File: userfile.Path(path)},
+		Metadata:  replay.Versions{Masked: masked},
 	})
 }
 

@@ -24,7 +24,7 @@ func TestEmptyFileIsReportedAsEmpty(t *testing.T) {
 	files := []userfile.Source{userfile.Stream("server.log", strings.NewReader(""))}
 	discardMessages := func(string) {}
 
-	_, err := replay.OpenRecording(t.Context(), replay.PastOptions{Files: files, Say: discardMessages})
+	_, err := replay.OpenRecording(t.Context(), replay.RecordingOptions{Files: files, Notify: discardMessages})
 
 	if want := "server.log is empty"; err == nil || err.Error() != want {
 		t.Errorf("got the error %v, want %q", err, want)
@@ -158,7 +158,7 @@ func TestHistoryThatDoesNotFitIsReportedOnce(t *testing.T) {
 func withSkippedBeginning(rest *replay.Source) *replay.Source {
 	return &replay.Source{Play: func(p *replay.Player) error {
 		const kindOfWarning = "cut"
-		p.Doubt(kindOfWarning, replay.Earlier) // Earlier is the text that loading uses too
+		p.Warn(kindOfWarning, replay.BeginningDoesNotFit) // Earlier is the text that loading uses too
 		return rest.Play(p)
 	}}
 }

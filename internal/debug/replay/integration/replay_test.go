@@ -41,8 +41,8 @@ func TestSourcesMatchRecordedCluster(t *testing.T) {
 		for _, path := range must(filepath.Glob(dir + "/broker-*/*")) {
 			logs = append(logs, string(must(os.ReadFile(path))))
 		}
-		zooKeeper := replay.PastOptions{Data: dataDirectory(dir + "/zookeeper"), Derive: true}
-		bundle, _ := writeBundle(t, replay.BundleOptions{Past: &zooKeeper})
+		zooKeeper := replay.RecordingOptions{ZooKeeperData: dataDirectory(dir + "/zookeeper"), InferTransitions: true}
+		bundle, _ := writeBundle(t, replay.BundleOptions{Recording: &zooKeeper})
 
 		tests := []struct {
 			name      string
@@ -142,7 +142,7 @@ func TestLogsOfOldestReleasesAgreeWithZooKeeper(t *testing.T) {
 				texts = append(texts, readGzip(path))
 			}
 			logs := readLogs(texts...)
-			options := replay.PastOptions{Data: dataDirectory(dir + "/zookeeper")}
+			options := replay.RecordingOptions{ZooKeeperData: dataDirectory(dir + "/zookeeper")}
 			zooKeeper := must(replay.OpenRecording(t.Context(), options)).Source
 
 			logged := transitionPattern.FindAllString(strings.Join(texts, ""), -1)

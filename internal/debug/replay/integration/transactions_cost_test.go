@@ -20,7 +20,7 @@ import (
 // listTransactions does what the command does in a pipe, but counts the lines instead of printing them.
 func listTransactions(t testing.TB, dir string) (lines int) {
 	data := must(datadir.Open(dataDirectory(dir)...))
-	err := replay.ListTransactions(data, source.ReplayOptions{}, func(*replay.Replayed, *replay.ReplayedDoubt) error {
+	err := replay.ListTransactions(data, source.ReplayOptions{}, func(*replay.Transaction, *replay.DataWarning) error {
 		lines++
 		return nil
 	})
@@ -32,7 +32,7 @@ func listTransactions(t testing.TB, dir string) (lines int) {
 
 // listWithTransitions is like listTransactions, but also infers the controller's state transitions.
 func listWithTransitions(t testing.TB, dir string) (lines int) {
-	recording := must(replay.OpenRecording(t.Context(), replay.PastOptions{Data: dataDirectory(dir), Derive: true}))
+	recording := must(replay.OpenRecording(t.Context(), replay.RecordingOptions{ZooKeeperData: dataDirectory(dir), InferTransitions: true}))
 	_, err := recording.Lines(recording.Span, func(*replay.Line) error {
 		lines++
 		return nil
@@ -95,7 +95,7 @@ func BenchmarkListing100000Transactions(b *testing.B) {
 // 10 s, and a heap of about the history's size.
 func BenchmarkMillionTransactionsOnTheScreen(b *testing.B) {
 	const historyBytes = 512 << 20 // the default
-	past := replay.PastOptions{Data: dataDirectory(txnlog.BusyCluster(b, 1_000_000))}
+	past := replay.RecordingOptions{ZooKeeperData: dataDirectory(txnlog.BusyCluster(b, 1_000_000))}
 	runtime.GC()
 	b.ReportAllocs()
 

@@ -26,7 +26,7 @@ func describeTransactions(t *testing.T, opt source.ReplayOptions) []string {
 	}
 
 	var lines []string
-	err = replay.ListTransactions(dir, opt, func(txn *replay.Replayed, warning *replay.ReplayedDoubt) error {
+	err = replay.ListTransactions(dir, opt, func(txn *replay.Transaction, warning *replay.DataWarning) error {
 		switch {
 		case warning != nil:
 			lines = append(lines, "! "+warning.What)
