@@ -1,7 +1,6 @@
 package rules
 
 import (
-	"slices"
 	"sync"
 
 	"kstate/internal/cluster/state"
@@ -107,25 +106,4 @@ func (c *knownCluster) prepare() {
 
 	c.findingKeys = map[Kind]map[string]bool{}
 	c.assignmentDiffers = map[string]bool{}
-}
-
-// singularOrPlural chooses the singular or the plural wording according to the length of list.
-func singularOrPlural[T any](list []T, one, several string) string {
-	if len(list) == 1 {
-		return one
-	}
-	return several
-}
-
-// overlap reports whether a and b have a broker in common.
-func overlap(a, b []int32) bool {
-	return slices.ContainsFunc(a, func(id int32) bool { return slices.Contains(b, id) })
-}
-
-// partitionsWord returns the noun to put before a list of partition numbers.
-func partitionsWord(numbers []int32) string {
-	if len(numbers) == 1 {
-		return "partition"
-	}
-	return "partitions"
 }

@@ -59,11 +59,3 @@ func describeReportedPartition(reported *state.ReportedPartition) string {
 func brokerStoppedRespondingText(id int32) string {
 	return fmt.Sprintf("broker %d has stopped responding and is probably dead", id)
 }
-
-// ifController returns text if broker id is the controller, and "" otherwise.
-func (pass *checkPass) ifController(id int32, text string) string {
-	if pass.controllerStatus().ID != id {
-		return ""
-	}
-	return text
-}

@@ -230,14 +230,14 @@ func mustParseFile(t *testing.T, firstLine string, settings map[string]string) [
 	return processes
 }
 
-func TestProcessesOfRejectsSettingsFromBrokerLog(t *testing.T) {
+func TestProcessesInFileRejectsSettingsFromBrokerLog(t *testing.T) {
 	_, err := ProcessesInFile("F", []config.Process{{Values: hybridFile, Form: config.BrokersLog}})
 	if want := "KafkaConfig values"; err == nil || !strings.Contains(err.Error(), want) {
-		t.Errorf("ProcessesOf error = %v, want one that mentions %q", err, want)
+		t.Errorf("ProcessesInFile error = %v, want one that mentions %q", err, want)
 	}
 }
 
-func TestProcessesOfRejectsUnrecognizedFile(t *testing.T) {
+func TestProcessesInFileRejectsUnrecognizedFile(t *testing.T) {
 	tests := map[string]map[string]string{
 		"empty":                 {},
 		"no Kafka settings":     {"replicaCount": "3"},
@@ -247,7 +247,7 @@ func TestProcessesOfRejectsUnrecognizedFile(t *testing.T) {
 	for name, values := range tests {
 		t.Run(name, func(t *testing.T) {
 			if _, err := ProcessesInFile("file", []config.Process{{Values: values}}); err == nil {
-				t.Errorf("ProcessesOf(%v) succeeded, want an error", values)
+				t.Errorf("ProcessesInFile(%v) succeeded, want an error", values)
 			}
 		})
 	}

@@ -120,11 +120,3 @@ func (cs Controllers) clusterIDMismatchText(zooKeeperClusterID string) string {
 		"KRaft %s have another cluster id (%s) than ZooKeeper (%s)",
 		foreign.withAddresses(), foreign[0].foreignClusterID, zooKeeperClusterID)
 }
-
-// inflect chooses the words that go with one controller or with several.
-func (cs Controllers) inflect(one, several string) string {
-	if len(cs) == 1 {
-		return one
-	}
-	return several
-}

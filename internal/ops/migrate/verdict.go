@@ -70,11 +70,3 @@ func (b *statusBuilder) whyNotInDualWrite() string {
 	}
 	return st.PhaseText() // such as "the metadata is being copied to KRaft"
 }
-
-// runsIn returns a clause such as "broker 1 still runs in KRaft mode".
-func runsIn(ids []string, mode string) string {
-	if len(ids) == 1 {
-		return model.NameBrokers(ids) + " still runs in " + mode + " mode"
-	}
-	return model.NameBrokers(ids) + " still run in " + mode + " mode"
-}

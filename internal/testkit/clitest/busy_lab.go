@@ -1,10 +1,7 @@
 package clitest
 
 import (
-	"fmt"
 	"math/rand/v2"
-	"path/filepath"
-	"strings"
 	"testing"
 
 	"kstate/internal/lab"
@@ -68,15 +65,6 @@ func StartBusyLab(t *testing.T, seed uint64) *BusyLab {
 	b.Do(command.Reassign{TopicPartition: moving, Target: []int32{2, 4}})
 	b.Await("broker 2 has caught up", func(f *frame.Frame) bool { return len(f.View.Partition(moving).ISR()) == 2 })
 	return b
-}
-
-// Expand replaces two placeholders in a command line: VIA with a --bootstrap-server flag for broker 4,
-// and FILE with the path of a temporary file.
-func (b *BusyLab) Expand(line string) string {
-	endpoint := b.Frame().View.Broker(4).Endpoints[0]
-	via := fmt.Sprintf("--bootstrap-server %s:%d", endpoint.Host, endpoint.Port)
-	file := filepath.Join(filepath.Dir(b.Changer.Log), "order.json")
-	return strings.NewReplacer("VIA", via, "FILE", file).Replace(line)
 }
 
 // Lagging is the behavior of a simulated broker that doesn't catch up with its leaders.
