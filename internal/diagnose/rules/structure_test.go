@@ -32,6 +32,24 @@ func forEachSourceNode(t *testing.T, visit func(fileName string, node ast.Node))
 	}
 }
 
+// checkFuncsExist fails if one of the functions is not declared. A test that searches for their calls
+// would otherwise pass after a rename, while guarding nothing.
+func checkFuncsExist(t *testing.T, names []string) {
+	t.Helper()
+	declared := map[string]bool{}
+	forEachSourceNode(t, func(_ string, node ast.Node) {
+		if function, ok := node.(*ast.FuncDecl); ok {
+			declared[function.Name.Name] = true
+		}
+	})
+
+	for _, name := range names {
+		if !declared[name] {
+			t.Errorf("there is no function %s; if it was renamed, rename it in this test too", name)
+		}
+	}
+}
+
 // isField reports whether expr has the form x.name.
 func isField(expr ast.Expr, name string) bool {
 	selector, ok := expr.(*ast.SelectorExpr)
@@ -71,6 +89,8 @@ func TestVerdictIsSetOnce(t *testing.T) {
 //
 //	if c.znodes != nil {
 func TestRulesIgnoreInputSource(t *testing.T) {
+	_ = input{}.znodes // the name below must follow a rename of this field
+
 	forEachSourceNode(t, func(fileName string, node ast.Node) {
 		if comparison, ok := node.(*ast.BinaryExpr); ok && isField(comparison.X, "znodes") {
 			t.Errorf("%s tests whether there are znodes; ask for the fact that it needs instead", fileName)
@@ -83,12 +103,16 @@ func TestRulesIgnoreInputSource(t *testing.T) {
 //
 //	manualStep("fix the disk, then restart the broker")
 func TestBrokerStartsAreNotHiddenInFreeText(t *testing.T) {
+	freeTextFuncs := []string{"manualStep", "inspectionStep", "waitStep", "advise"}
+	checkFuncsExist(t, freeTextFuncs)
+	_ = Rule{}.ManualRemedy // the pattern below must follow a rename of this field
+
+	takesFreeText := `(\b(` + strings.Join(freeTextFuncs, "|") + `)\(|ManualRemedy: +)\s*`
 	const (
-		takesFreeText   = `(\bmanualStep\(|\bwaitStep\(|\badvise\(|ManualRemedy: +)\s*` // manualStep(
-		optionalSprintf = `(fmt\.Sprintf\(\s*)?`                                        // fmt.Sprintf(
-		mentionsStart   = `"[^"]*\b(re)?start (it|them|(\w+ )?brokers?)\b`              // "fix the disk, then restart the broker
+		optionalFormat = `(fmt\.Sprintf\(\s*|text\.Pluralf\([^"]*)?`
+		mentionsStart  = `"[^"]*\b(re)?start (it|them|(\w+ )?brokers?)\b` // "fix the disk, then restart the broker
 	)
-	hiddenStart := regexp.MustCompile(takesFreeText + optionalSprintf + mentionsStart)
+	hiddenStart := regexp.MustCompile(takesFreeText + optionalFormat + mentionsStart)
 	concatenation := regexp.MustCompile(`"\s*\+\s*"`) // the " + " between two parts of a long string
 
 	fileNames, _ := filepath.Glob("*.go")
