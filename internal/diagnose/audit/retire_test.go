@@ -187,7 +187,7 @@ func TestRetirementSummaryDoesNotReassignTopicBeingDeleted(t *testing.T) {
 	wantContains(t, briefAuditText(t, c), "gone for good, edit the replica lists")
 }
 
-// The JSON field causes[].fix is derived from the list that MentionRetirement shortens. It stays complete only
+// The JSON field causes[].fix is derived from the list that ShortenRetirements shortens. It stays complete only
 // because a retirement is never simulated.
 func TestShorteningRetirementKeepsEveryFix(t *testing.T) {
 	tests := map[string]func(*cluster){
