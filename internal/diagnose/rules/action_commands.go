@@ -62,7 +62,7 @@ const (
 	configsByZooKeeper                   // kafka-configs.sh --zookeeper
 	zookeeperShell                       // zookeeper-shell.sh
 	consumerGroupsProgram                // kafka-consumer-groups.sh
-	transactionsProgram                  // kafka-transactionsProgram.sh
+	transactionsProgram                  // kafka-transactions.sh
 )
 
 // A commandLine is a program and its arguments. It lacks the connection options, which come from a Target.

@@ -27,7 +27,8 @@ const (
 	// the same from outside.
 	connectionFaults = "the network connection, TLS, authentication or a missing ClusterAction ACL"
 
-	// slownessCauses is the most common cause of follower lag. A slow follower may appear stalled between two checks.
+	// slownessCauses are the most common causes of follower lag. A slow follower may appear stalled
+	// between two checks.
 	slownessCauses = "a slow link, disk or broker"
 )
 

@@ -31,7 +31,7 @@ func (e *UnknownError) Error() string {
 //
 // It works in three stages:
 //  1. explainState examines the subject's state. The result is an opening: the answer's first sentence and
-//     a provisional verdict on the subject's health (well, unwell or undecided).
+//     a provisional verdict on the subject's health (healthy, unhealthy or undecided).
 //  2. The findings and the brokers' responses add more causes.
 //  3. conclude combines all of these into the final verdict and the answer's text.
 //

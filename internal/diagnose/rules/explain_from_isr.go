@@ -13,7 +13,7 @@ import (
 // or if the user supplied the pasted output of a tool such as kafka-topics.sh --describe.
 //
 // Each explain method returns an opening: the answer's first sentence, and a provisional verdict that the
-// subject is well, unwell or undecided.
+// subject is healthy, unhealthy or undecided.
 
 // explainPartitionFromISR explains whether a partition is online.
 func (e *explanationBuilder) explainPartitionFromISR(tp model.TopicPartition, p *model.Partition) opening {

@@ -9,9 +9,9 @@ import (
 )
 
 // An opening is the statement with which an answer of "kstate why" begins, together with a provisional
-// verdict on the subject. The answer is the opening's words, its link and the text of the first cause:
+// verdict on the subject. The answer is the opening's statement, its link and the text of the first cause:
 //
-//	words:        "Broker 2 hosts 9 replicas (3 as leader, 9 in sync)"
+//	statement:    "Broker 2 hosts 9 replicas (3 as leader, 9 in sync)"
 //	link:         ". However, "
 //	first cause:  "it is shutting down"
 type opening struct {
@@ -19,7 +19,7 @@ type opening struct {
 	statement string
 	link      link
 
-	// statementIfFlawless, if set, replaces words when there are no causes or findings at all.
+	// statementIfFlawless, if set, replaces statement when there are no causes or findings at all.
 	statementIfFlawless string
 }
 

@@ -61,7 +61,7 @@ type knownCluster struct {
 	lastCopies         func() map[model.TopicPartition][]int32 // replicas that may have what the leader has lost
 
 	// Caches that are filled one entry at a time.
-	findingKeys       map[Kind]map[string]bool // see Reached
+	findingKeys       map[Kind]map[string]bool // see HasResolved
 	assignmentDiffers map[string]bool          // by topic; see citeTopic
 	lastSettings      decodedTopicSettings     // see topicSettings
 }

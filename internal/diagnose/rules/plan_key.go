@@ -46,7 +46,7 @@ func (p Plan) Key() finding.RemedyKey {
 }
 
 // key returns the action's line in the key of a plan. If a command or a list of brokers identifies
-// the action, the line has only the part of the description that they don't imply (a.addition).
+// the action, the line has only the part of the description that they don't imply (a.qualifier).
 // Otherwise, as for a step that the operator must perform or complete by hand, it has all of it.
 func (a *action) key() string {
 	switch {

@@ -17,7 +17,7 @@ type remedyPlanner struct {
 	// znodePlanner chooses the precautions for the plans that package audit never sees: the hints in
 	// "kstate why", and the plans for findings that only the dashboard has.
 	//
-	// That requires the znodes, so guard is usually this planner itself. A planner that knows only a
+	// That requires the znodes, so it is usually this planner itself. A planner that knows only a
 	// controller's in-memory state is given another by Checker.GuardedBy.
 	znodePlanner *remedyPlanner
 
@@ -29,7 +29,7 @@ type remedyPlanner struct {
 	startProposals         func() []Proposal             // proposals to start the brokers that are down
 
 	// These caches are filled one entry at a time.
-	hintCache    map[hintKey]finding.Remedy   // the results of guarded
+	hintCache    map[hintKey]finding.Remedy   // the results of toHint
 	plansByStall map[*replicationStall][]Plan // the plans for each group of replicas that lag for one reason
 }
 

@@ -11,7 +11,7 @@ import (
 // remedies of findings, hints are never simulated, so they are never called fixes.
 //
 // Choosing a hint's precautions requires the znodes. A planner may know only a controller's in-memory
-// state, so it leaves that to rp.guard, a planner for the same cluster that has them.
+// state, so it leaves that to rp.znodePlanner, a planner for the same cluster that has them.
 
 // hints converts plans into hints, adding any necessary precautions. It omits a pointless move of the
 // controller, and advises waiting in place of a plan that would interrupt the controller's work.

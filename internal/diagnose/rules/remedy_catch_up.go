@@ -66,7 +66,7 @@ func (rp *remedyPlanner) unexpectedlyBehind(tp model.TopicPartition, followers [
 			continue
 		}
 
-		// Progress estimates the time remaining only for a reassignment or a throttle.
+		// ReplicationProgress estimates the time remaining only for a reassignment or a throttle.
 		isReassignedOrThrottled := !progress.Untimed
 		if !isReassignedOrThrottled && !rp.unchangedSinceStart(id, tp) {
 			ids = append(ids, id)

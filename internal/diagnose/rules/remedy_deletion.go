@@ -96,7 +96,7 @@ func (rp *remedyPlanner) restartDeletion(topic string) Plan {
 		plan = sequence(manualStep("request the deletion of %s again", topic), plan)
 	}
 
-	// rp may know only the controller's in-memory state. Its guard is a planner that has the znodes.
+	// rp may know only the controller's in-memory state. Its znodePlanner has the znodes.
 	znodePlanner := cmp.Or(rp.znodePlanner, rp)
 	if blockers := znodePlanner.blockersInZnodes(topic); blockers != nil {
 		return plan.withCaveat("the new controller will then wait for " + znodePlanner.blockersText(blockers))

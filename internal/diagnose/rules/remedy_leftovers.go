@@ -11,7 +11,7 @@ import (
 )
 
 // This file has the remedies for a topic whose znodes were removed by hand while its brokers kept
-// their logs. Its partitions are "stateless": they have no state znode. The method leftover
+// their logs. Its partitions are "stateless": they have no state znode. The method leftoverData
 // guesses the cause, which is one of two:
 //   - Only the state was lost (state.LostState). The logs are good, and the state must be restored.
 //   - The topic was recreated (state.EarlierTopic). The logs belong to the earlier topic and must go.

@@ -82,7 +82,7 @@ func (rp *remedyPlanner) startIfDisksLost(group, holders, lost []int32) Plan {
 // still have their data, and the next audit covers the rest.
 //
 // The first plan is for human readers. The others are its machine-readable equivalent, and are marked
-// as implied so that text output omits them.
+// as coveredByPrevious so that text output omits them.
 func (rp *remedyPlanner) startIfSomeDisksLost(holders []int32) []Plan {
 	// Any of the brokers may start without the others, so no order can prevent an unclean election.
 	var endangered []model.TopicPartition
