@@ -40,7 +40,7 @@ func TestBlockedAuditLogRefusesChange(t *testing.T) {
 		err := audit.RecordIntent(&command.Plan{What: "delete topic t"}, anySessionID)
 
 		if !errors.Is(err, spool.ErrTimeout) {
-			t.Errorf("Intent: got error %v, want %v", err, spool.ErrTimeout)
+			t.Errorf("RecordIntent: got error %v, want %v", err, spool.ErrTimeout)
 		}
 		// If the intent reaches the disk after all, the log must also say that nothing came of it.
 		checkContains(t, "audit log", unblock(), `"outcome":"refused`)
@@ -56,11 +56,11 @@ func TestBlockedAuditLogDoesNotDelayController(t *testing.T) {
 		start := time.Now()
 
 		if err := background.RecordEnd(&command.Plan{}, anySessionID, "done"); err != nil {
-			t.Errorf("End: %v", err)
+			t.Errorf("RecordEnd: %v", err)
 		}
 
 		if elapsed := time.Since(start); elapsed > 0 {
-			t.Errorf("End took %v, want it to return at once", elapsed)
+			t.Errorf("RecordEnd took %v, want it to return at once", elapsed)
 		}
 		if err := <-failures; !errors.Is(err, spool.ErrTimeout) {
 			t.Errorf("got the failure %v, want %v", err, spool.ErrTimeout)

@@ -100,7 +100,7 @@ func (d *draft) readClusterID() string {
 	return id
 }
 
-// randomID returns 16 random bytes, from p.Draw if that is set.
+// randomID returns 16 random bytes, from p.NewUUID if that is set.
 func (p *Planner) randomID() (id model.Uuid) {
 	if p.NewUUID != nil {
 		return p.NewUUID()

@@ -12,7 +12,7 @@ import (
 // are sorted, because the operator may read only the first.
 type severity int8
 
-// The severities, worst first. They start below zero so that a Warning without a Rank counts as hindrance.
+// The severities, worst first. They start below zero so that a Warning without a Rank counts as riskOfFailure.
 const (
 	lossOfRecords severity = -2 // records will or may be lost
 	lossOfService severity = -1 // there will be fewer replicas, or clients will notice
@@ -20,7 +20,7 @@ const (
 	sideEffect    severity = 1  // extra load, or something that may not apply at all
 )
 
-// warn adds a warning with the default severity, hindrance.
+// warn adds a warning with the default severity, riskOfFailure.
 func (p *Plan) warn(format string, args ...any) { p.warnOf(riskOfFailure, format, args...) }
 
 // warnOf adds a warning with the given severity.
