@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// Back checks whether a migration to KRaft may be rolled back, and returns any obstacle and warnings.
+// RollbackFacts checks whether a migration to KRaft may be rolled back, and returns any obstacle and warnings.
 // These tests check what keeps a rollback from doing harm. observationWith (see znode_helpers_test.go)
 // returns a healthy cluster with the given znodes, each written as "PATH DATA".
 

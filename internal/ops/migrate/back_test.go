@@ -6,13 +6,13 @@ import (
 	"testing"
 )
 
-// These tests check the facts that Back gathers for planning a rollback. Some replay the steps of real
+// These tests check the facts that RollbackFacts gathers for planning a rollback. Some replay the steps of real
 // migrations (see recorded_helpers_test.go). Others change the znodes of a healthy cluster with one
 // topic, t, by giving "PATH DATA" (see znode_helpers_test.go).
 
-// Back reports two things here. Obstacle says why the rollback can't start yet. HighestEpoch is the epoch
-// that the next ZooKeeper controller must exceed: the highest controller epoch in the partition states, or
-// the KRaft epoch if that is higher. The wanted epochs are those in the recorded znodes. In the migration
+// RollbackFacts reports two things here. Obstacle says why the rollback can't start yet. HighestEpoch is the
+// epoch that the next ZooKeeper controller must exceed: the highest controller epoch in the partition states,
+// or the KRaft epoch if that is higher. The wanted epochs are those in the recorded znodes. In the migration
 // named "back", the KRaft quorum had epoch 41, far above ZooKeeper's.
 func TestBackAtRecordedSteps(t *testing.T) {
 	steps := mustReadRecordedSteps(t)
@@ -75,8 +75,8 @@ func TestBackNeedsBrokerResponsesIfBrokerIsUnregistered(t *testing.T) {
 	checkContains(t, RollbackFacts(seen).Obstacle, "either down or in KRaft mode: broker 2. Pass --bootstrap-server")
 }
 
-// A rollback elects a new controller, which would empty a topic that has lost its ID. Back must report
-// such topics, and any znode that it would have to read to rule them out.
+// A rollback elects a new controller, which would empty a topic that has lost its ID. RollbackFacts must
+// report such topics, and any znode that it would have to read to rule them out.
 func TestBackReportsLostTopicIDsAndUnreadableZnodes(t *testing.T) {
 	const otherTopicWithID = `/brokers/topics/u {"version":3,"partitions":{"0":[1]},"topic_id":"XGuufBb9nPswqkTkkkw5pg"}`
 	tests := []struct {
@@ -134,8 +134,9 @@ func TestBackReportsLostTopicIDsAndUnreadableZnodes(t *testing.T) {
 	}
 }
 
-// The status gives a verdict on a rollback, and Back decides whether one may start. Once the KRaft controllers
-// are stopped, Back must not refuse what the status calls safe, except to ask for the same first step.
+// The status gives a verdict on a rollback, and RollbackFacts decides whether one may start. Once the KRaft
+// controllers are stopped, RollbackFacts must not refuse what the status calls safe, except to ask for the
+// same first step.
 func TestBackAgreesWithStatus(t *testing.T) {
 	for _, step := range mustReadRecordedSteps(t) {
 		t.Run(step.Step, func(t *testing.T) {

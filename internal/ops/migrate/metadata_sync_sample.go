@@ -30,7 +30,7 @@ type topicSample struct {
 // may be empty, but is never nil.
 type leaderEpochs map[string]map[int32]int32
 
-// maxSampledTopics limits the size of each set in a recentChanges.
+// maxSampledTopics limits the size of each set in a topicSample.
 const maxSampledTopics = 5
 
 // sampleTopics chooses the topics to compare with the brokers' metadata.

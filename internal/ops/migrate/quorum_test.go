@@ -98,7 +98,7 @@ func (c *quorumCheck) anyControllerRuns() bool {
 	return c.scenario.count(stopped) < len(c.scenario.controllers)
 }
 
-// checkRollbackCommand checks the function Back, which decides whether "kstate migrate back" may go ahead.
+// checkRollbackCommand checks RollbackFacts, which decides whether "kstate migrate back" may go ahead.
 func (c *quorumCheck) checkRollbackCommand() {
 	command := RollbackFacts(c.seen)
 	if c.anyControllerRuns() {

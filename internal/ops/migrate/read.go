@@ -13,7 +13,7 @@ import (
 )
 
 // This file has the entry points that observe a migration: they read ZooKeeper and query the nodes. They
-// leave the evaluation to StatusOf, Back and Summary.
+// leave the evaluation to StatusOf, RollbackFacts and Summary.
 
 // ReadStatus reads a cluster and returns the status of its migration. If brokers isn't nil, it also
 // queries the brokers and uses them to find and query the KRaft controllers.
