@@ -50,8 +50,8 @@ func (c *journalController) markPause(r *history.Record) {
 		return
 	}
 
-	// Without an engine in sync, c.paused is only a guess. If an input arrives between events, the
-	// guess was wrong: the controller was merely idle.
+	// Without an engine in sync, c.pausedBeforeNextStep is only a guess. If an input arrives between
+	// events, the guess was wrong: the controller was merely idle.
 	isBetweenEvents := c.memory.event == nil
 	if !c.rerun.inSync && isBetweenEvents {
 		c.pausedBeforeNextStep = false

@@ -158,7 +158,7 @@ func TestHistoryThatDoesNotFitIsReportedOnce(t *testing.T) {
 func withSkippedBeginning(rest *replay.Source) *replay.Source {
 	return &replay.Source{Play: func(p *replay.Player) error {
 		const kindOfWarning = "cut"
-		p.Warn(kindOfWarning, replay.BeginningDoesNotFit) // Earlier is the text that loading uses too
+		p.Warn(kindOfWarning, replay.BeginningDoesNotFit) // loading warns with the same text
 		return rest.Play(p)
 	}}
 }
