@@ -112,7 +112,11 @@ func manualStartStep(ids []int32, format string, args ...any) Plan {
 
 // stop returns a plan that shuts a broker down. It is not simulated.
 func stop(id int32) Plan {
-	return planOf(action{verb: finding.ActionStop, description: fmt.Sprintf("stop broker %d", id), brokers: []int32{id}})
+	return planOf(action{
+		verb:        finding.ActionStop,
+		description: fmt.Sprintf("stop broker %d", id),
+		brokers:     []int32{id},
+	})
 }
 
 // kill returns a plan that ends the brokers' processes at once, without a controlled shutdown.

@@ -23,7 +23,9 @@ func (ab *actionBuilder) electPreferred(tp model.TopicPartition) Plan {
 		description:       "elect the preferred leader for " + tp.String(),
 		command:           kstate("elect run --strategy preferred", partitionOptions(tp)),
 		dashboardCommands: dashboardElection(model.PreferredStrategy, model.PartitionAsSubject(tp)),
-		changes:           []finding.Change{znodeWriteChange(znodeCreated, znode.PreferredReplicaElectionPath, request)},
+		changes: []finding.Change{
+			znodeWriteChange(znodeCreated, znode.PreferredReplicaElectionPath, request),
+		},
 	})
 }
 

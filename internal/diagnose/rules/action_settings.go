@@ -59,7 +59,8 @@ func (ab *actionBuilder) configureAll(kind finding.RemedyKind, topics []string, 
 	for _, topic := range topics {
 		steps = append(steps, ab.configure(kind, topic, key, value))
 	}
-	return series(steps, "set %s=%s for %d topics: %s", key, value, len(topics), text.FirstOf(topics, ShortListLen, ", "))
+	names := text.FirstOf(topics, ShortListLen, ", ")
+	return series(steps, "set %s=%s for %d topics: %s", key, value, len(topics), names)
 }
 
 // unconfigure returns a plan that removes keys from a topic's config. Every key must be set on the

@@ -42,7 +42,8 @@ func (ab *actionBuilder) cancelDeletion(topics ...string) Plan {
 	}
 
 	recordsCaveat := ab.deletedLogsCaveat(begun)
-	plan := Plan{actions: []action{cancelDeletionAction(topics, changes)}, mayLoseRecords: emptied}.withCaveat(recordsCaveat)
+	cancel := cancelDeletionAction(topics, changes)
+	plan := Plan{actions: []action{cancel}, mayLoseRecords: emptied}.withCaveat(recordsCaveat)
 	if slices.ContainsFunc(topics, ab.cancellationNeedsElection) {
 		// "Them" are the brokers or replicas that recordsCaveat mentions.
 		return plan.withCaveat("any of them may be empty, so none will lead until you elect the one with the most records")

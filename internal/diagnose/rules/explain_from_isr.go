@@ -50,7 +50,8 @@ func (e *explanationBuilder) explainReplicaFromISR(tp model.TopicPartition, p *m
 	e.Facts = append(e.Facts, e.stateEvidence(tp), e.assignmentEvidence(tp, p))
 
 	if e.leadersMayBeOutdated() {
-		return undecidedOpening("Cannot tell what state the %s replica on broker %d is in: %s", tp, id, e.znodes.Outdated())
+		return undecidedOpening("Cannot tell what state the %s replica on broker %d is in: %s",
+			tp, id, e.znodes.Outdated())
 	}
 	if p.State != model.OnlinePartition {
 		cause := e.leaderlessCause(tp, p)

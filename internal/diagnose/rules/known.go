@@ -49,7 +49,7 @@ type knownCluster struct {
 	isolatedLeaders    func() map[int32]bool                // leaders that probably cause their followers' lag
 	stalls             func() replicationStalls             // stalled replicas, grouped by likely cause
 	movesRequested     func() map[model.TopicPartition]bool // listed in /admin/reassign_partitions
-	throttleWriteTimes func() []int64                       // when each throttled, moving topic's config was last written
+	throttleWriteTimes func() []int64                       // when each throttled, moving topic's config was written
 	throttleBacklogs   func() map[throttleID][]int64        // the bytes that each throttled replica has yet to fetch
 	growthOfMoves      func() throttle.Rate                 // how fast the moving partitions grow in total
 	strandedMoves      func() strandedMoves                 // moves that wait for a new replica whose broker is down

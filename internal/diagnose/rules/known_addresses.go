@@ -22,7 +22,8 @@ type localAddress struct {
 
 func (a localAddress) String() string {
 	if a.interBroker {
-		return fmt.Sprintf("broker %d advertises %s, which no other machine can reach", a.broker, formatEndpoint(a.Endpoint))
+		return fmt.Sprintf("broker %d advertises %s, which no other machine can reach",
+			a.broker, formatEndpoint(a.Endpoint))
 	}
 	return fmt.Sprintf("broker %d advertises %s for listener %s, which clients on other machines cannot reach",
 		a.broker, formatEndpoint(a.Endpoint), text.Printable(a.Listener))

@@ -103,8 +103,8 @@ func (c *knownCluster) isServedFromOlderState(tp model.TopicPartition) bool {
 	return len(reported.ISR) >= int(minISR)
 }
 
-// brokersAreBehindZnode reports whether the brokers' metadata is older than the partition's state znode. Either somebody has
-// raised the leader epoch by hand, or the controller reaches none of the brokers.
+// brokersAreBehindZnode reports whether the brokers' metadata is older than the partition's state znode.
+// Either somebody has raised the leader epoch by hand, or the controller reaches none of the brokers.
 func (c *knownCluster) brokersAreBehindZnode(reported *state.ReportedPartition) bool {
 	if reported.Missing || reported.Epoch == state.Unknown {
 		return false // the brokers don't know the partition, or are too old to report its epoch

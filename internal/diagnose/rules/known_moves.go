@@ -152,8 +152,8 @@ func (c *knownCluster) isThrottleTooLow(tp model.TopicPartition, p *model.Partit
 	return false
 }
 
-// reassignmentsToUnusedBroker returns the partitions that are being reassigned to a dead broker, if the broker has no other
-// replicas. That suggests that it may never have been started. Otherwise the result is nil.
+// reassignmentsToUnusedBroker returns the partitions that are being reassigned to a dead broker, if the
+// broker has no other replicas. That suggests that it may never have been started. Otherwise the result is nil.
 func (c *knownCluster) reassignmentsToUnusedBroker(id int32) []model.TopicPartition {
 	// Skip the scan if there are too few reassignments to account for all the broker's replicas.
 	replicaCount := c.view.Hosts(id)

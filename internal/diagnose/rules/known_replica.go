@@ -97,7 +97,9 @@ func (c *knownCluster) offlineCause(reason string, id int32) finding.Cause {
 
 // offlineEvidence returns the root cause and one item of evidence for each of the given brokers whose
 // replica of tp is offline.
-func (c *knownCluster) offlineEvidence(tp model.TopicPartition, ids []int32) (blockedBy []string, evidence []finding.Evidence) {
+func (c *knownCluster) offlineEvidence(
+	tp model.TopicPartition, ids []int32,
+) (blockedBy []string, evidence []finding.Evidence) {
 	for i, id := range ids {
 		reason := c.offlineReason(id, tp)
 		isDuplicate := slices.Contains(ids[:i], id)

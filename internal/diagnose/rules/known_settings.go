@@ -82,7 +82,8 @@ func (f fatalSettings) configNames() (names []string) {
 	return names
 }
 
-// describeConfigCorrection returns an instruction such as "correct retention.ms and segment.ms in /config/topics/orders".
+// describeConfigCorrection returns an instruction such as
+// "correct retention.ms and segment.ms in /config/topics/orders".
 func (c *knownCluster) describeConfigCorrection(topic string, invalidKeys []string) string {
 	return fmt.Sprintf("correct %s in %s", strings.Join(invalidKeys, " and "), znode.TopicConfigPath(topic))
 }

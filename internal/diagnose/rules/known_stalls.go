@@ -129,7 +129,8 @@ func (s *replicationStalls) add(replica model.Replica, stall *replicationStall) 
 // followers or partitions yet. It returns nil if the observation is out of date or something else
 // may explain it.
 func (c *knownCluster) classifyStall(stalled state.StalledFollower) *replicationStall {
-	tp, follower := stalled.TopicPartition(), stalled.Follower
+	tp := stalled.TopicPartition()
+	follower := stalled.Follower
 	if !c.znodes.IsCurrent(stalled.Observed) || c.znodes.IsDisputed(tp) {
 		return nil // the partition has changed since, or all brokers disagree with its state znode
 	}

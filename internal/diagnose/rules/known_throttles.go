@@ -40,9 +40,11 @@ func (l rateLimit) configKey() string { return l.side.RateKey() }
 func (l rateLimit) String() string {
 	var clause string
 	if l.side == throttle.Leader {
-		clause = fmt.Sprintf("broker %d sends at most %d bytes per second (%s)", l.broker, l.bytesPerSecond, l.configKey())
+		clause = fmt.Sprintf("broker %d sends at most %d bytes per second (%s)",
+			l.broker, l.bytesPerSecond, l.configKey())
 	} else {
-		clause = fmt.Sprintf("broker %d copies at most %d bytes per second (%s)", l.broker, l.bytesPerSecond, l.configKey())
+		clause = fmt.Sprintf("broker %d copies at most %d bytes per second (%s)",
+			l.broker, l.bytesPerSecond, l.configKey())
 	}
 
 	if l.mayBeIgnored {

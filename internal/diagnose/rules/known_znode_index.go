@@ -58,7 +58,8 @@ func (c *knownCluster) listTopics() []state.TopicStatus {
 	return slices.AppendSeq(topics, c.znodes.Topics())
 }
 
-// hasNoBrokersOrTopics reports whether the cluster has no brokers and no topics, not even one that is only a deletion request.
+// hasNoBrokersOrTopics reports whether the cluster has no brokers and no topics, not even one that is
+// only a deletion request.
 func (c *knownCluster) hasNoBrokersOrTopics() bool {
 	return len(c.view.Brokers()) == 0 && c.view.TopicCount == 0 && len(c.topics()) == 0
 }

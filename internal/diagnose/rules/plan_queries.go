@@ -89,5 +89,7 @@ func (p Plan) Loses() []model.TopicPartition { return p.mayLoseRecords }
 
 // hasConditionOnBroker reports whether one of p's conditions is about the given broker.
 func (p Plan) hasConditionOnBroker(id int32) bool {
-	return slices.ContainsFunc(p.conditionFacts, func(c finding.Condition) bool { return c.Broker != nil && *c.Broker == id })
+	return slices.ContainsFunc(p.conditionFacts, func(c finding.Condition) bool {
+		return c.Broker != nil && *c.Broker == id
+	})
 }

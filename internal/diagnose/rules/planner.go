@@ -42,7 +42,9 @@ func newRemedyPlanner(c *knownCluster) *remedyPlanner {
 	rp.znodePlanner = rp
 
 	rp.bootstrap = sync.OnceValue(rp.findBootstrap)
-	rp.worsenedByFailover = sync.OnceValue(func() *finding.Finding { return c.firstFindingOf(KindsWorsenedByFailover...) })
+	rp.worsenedByFailover = sync.OnceValue(func() *finding.Finding {
+		return c.firstFindingOf(KindsWorsenedByFailover...)
+	})
 	rp.fatalSettingFindings = sync.OnceValue(func() []finding.Finding { return c.FindingsOf(SettingStopsBrokers) })
 	rp.leaderlessPartitions = sync.OnceValue(rp.findLeaderless)
 	rp.partitionsWithoutState = sync.OnceValue(rp.findStatelessPartitions)

@@ -90,4 +90,6 @@ func alwaysPropose(plan Plan) Proposer {
 }
 
 // removeItsZnode is a Proposer that suggests deleting the znode that each finding is about.
-var removeItsZnode = onePlanPerFinding(func(rp *remedyPlanner, f *finding.Finding) Plan { return rp.deleteZnodes(f.Path) })
+var removeItsZnode = onePlanPerFinding(func(rp *remedyPlanner, f *finding.Finding) Plan {
+	return rp.deleteZnodes(f.Path)
+})

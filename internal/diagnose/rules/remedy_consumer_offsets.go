@@ -67,9 +67,10 @@ func (rp *remedyPlanner) abortTransaction(f *finding.Finding) Plan {
 		preparatory: true,
 	})
 	abort := planOf(action{
-		verb:        finding.ActionRun,
-		description: fmt.Sprintf("abort the transaction at offset %d of %s with kafka-transactions.sh", startOffset, tp),
-		command:     transactionsTool("abort", "--start-offset", fmt.Sprint(startOffset)),
+		verb: finding.ActionRun,
+		description: fmt.Sprintf("abort the transaction at offset %d of %s with kafka-transactions.sh",
+			startOffset, tp),
+		command: transactionsTool("abort", "--start-offset", fmt.Sprint(startOffset)),
 	})
 	return sequence(confirm, abort).withCaveat("read_committed consumers will never see that transaction's records")
 }

@@ -59,7 +59,8 @@ func (rp *remedyPlanner) restoreEmptyZooKeeper() Plan {
 			withCaveat("this ZooKeeper may have lost its data or be the wrong one")
 	}
 
-	compare := inspectionStep("compare cluster.id in their meta.properties with %s; they will exit if it differs", clusterID)
+	compare := inspectionStep("compare cluster.id in their meta.properties with %s; they will exit if it differs",
+		clusterID)
 	restore := manualStep("correct zookeeper.connect or restore ZooKeeper's data")
 	return sequence(compare, restore).
 		withCaveat("a broker has connected before, but none became the controller, " +

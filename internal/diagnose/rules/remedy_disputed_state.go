@@ -50,7 +50,9 @@ func (rp *remedyPlanner) pausedDeletionRemedies(topic string) []Plan {
 // resendStateRemedies returns the plans in which a new controller sends a partition's state to the
 // brokers. If the stored state isn't safe to send, they first replace it with the reported one,
 // where possible.
-func (rp *remedyPlanner) resendStateRemedies(stored *model.LeaderIsrAndControllerEpoch, reported *state.ReportedPartition) []Plan {
+func (rp *remedyPlanner) resendStateRemedies(
+	stored *model.LeaderIsrAndControllerEpoch, reported *state.ReportedPartition,
+) []Plan {
 	resend := moveController()
 	if rp.controllerEpochIsTooLow() {
 		resend = rp.raiseEpoch()

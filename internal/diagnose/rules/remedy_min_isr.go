@@ -57,7 +57,8 @@ func (rp *remedyPlanner) addReplicas(topic string, factor int) Plan {
 	var request finding.Change
 	if rp.mayPredate24() {
 		// Before Kafka 2.4, a reassignment can be requested only through a znode.
-		request = znodeWriteChange(znodeCreated, znode.ReassignPartitionsPath, znode.EncodeReassignPartitions(placed.Moves))
+		data := znode.EncodeReassignPartitions(placed.Moves)
+		request = znodeWriteChange(znodeCreated, znode.ReassignPartitionsPath, data)
 	} else {
 		request = reassignRequests(targetsByPartitionName(placed.Moves))
 		cmd = rp.asAdminRequest(cmd)

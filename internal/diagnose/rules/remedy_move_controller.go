@@ -80,7 +80,8 @@ func (rp *remedyPlanner) aclMayBlockElection(f *finding.Finding) bool {
 func (rp *remedyPlanner) controllerMoveIfNeeded(findings []*finding.Finding) (plan Plan, needed bool) {
 	hasStoppedWorking := len(rp.tasksWithStatus(state.Stuck, state.Neglected)) > 0
 	allHaveStatus := func(status state.TaskStatus) bool {
-		return !slices.ContainsFunc(findings, func(f *finding.Finding) bool { return rp.pendingTaskStatus(f) != status })
+		hasOtherStatus := func(f *finding.Finding) bool { return rp.pendingTaskStatus(f) != status }
+		return !slices.ContainsFunc(findings, hasOtherStatus)
 	}
 
 	switch {

@@ -125,7 +125,8 @@ func (rp *remedyPlanner) createZnodesOf(topic string) (steps []Plan) {
 	steps = append(steps, create(znode.TopicPath(topic)), createParentZnode(znode.TopicPartitionsPath(topic)))
 	for _, n := range rp.partitionsKnownFromLogs(topic) {
 		tp := model.TP(topic, n)
-		steps = append(steps, createParentZnode(znode.TopicPartitionPath(tp)), create(znode.TopicPartitionStatePath(tp)))
+		steps = append(steps, createParentZnode(znode.TopicPartitionPath(tp)))
+		steps = append(steps, create(znode.TopicPartitionStatePath(tp)))
 	}
 	return steps
 }

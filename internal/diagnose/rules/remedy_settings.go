@@ -77,7 +77,8 @@ func (rp *remedyPlanner) correctSettings(topic string, invalidKeys []string) Pla
 			data := rp.encodeChangedConfig(topic, nil, overrides)
 			return rp.writeZnode(fmt.Sprintf("set %s=false in %s", uncleanKey, path), path, data)
 		}
-		description = fmt.Sprintf("%s, and set %s=false there", rp.describeConfigCorrection(topic, blankKeys), uncleanKey)
+		correction := rp.describeConfigCorrection(topic, blankKeys)
+		description = fmt.Sprintf("%s, and set %s=false there", correction, uncleanKey)
 	}
 
 	// The simulated znode omits the blank keys, because there the default is as good as any valid value.

@@ -71,7 +71,8 @@ func (rp *remedyPlanner) stalledLogRemedies(stall *replicationStall) (plans []Pl
 	}
 
 	tp := stall.partitions[0]
-	causes := fmt.Sprintf("%s, or else a damaged log for %s, either there or on broker %d", slownessCauses, tp, stall.leader)
+	causes := fmt.Sprintf("%s, or else a damaged log for %s, either there or on broker %d",
+		slownessCauses, tp, stall.leader)
 	if rp.hasTopicID(tp.Topic) {
 		causes += ", or a changed topic id"
 	}

@@ -150,7 +150,9 @@ func (rp *remedyPlanner) startLastStage(ids []int32) Plan {
 // could trigger such an election. It always finds a safe order if one exists, because starting one
 // broker never makes another unsafe. If none exists, the second result lists the partitions for
 // which unclean election must be disabled.
-func planStartStages(ids []int32, offline []leaderlessPartition) (stages [][]int32, unprotected []model.TopicPartition) {
+func planStartStages(
+	ids []int32, offline []leaderlessPartition,
+) (stages [][]int32, unprotected []model.TopicPartition) {
 	// The order matters to a partition if a broker that is risky for it is to start. It can protect
 	// the partition only if one of its in-sync replicas is to start too.
 	var awaitingInSync []*leaderlessPartition

@@ -62,7 +62,8 @@ var brokerIDNotIntegerRule = Rule{
 func findBrokerIDNotInteger(pass *checkPass) {
 	for _, z := range pass.indexedZnodes().byParent[znode.BrokerIDsPath] {
 		if _, ok := znode.ParseID(znode.ChildName(z.Path)); !ok {
-			pass.reportf(aboutZnode(z.Path), "%s is not a broker id: no controller can start until you delete it", z.Path)
+			pass.reportf(aboutZnode(z.Path),
+				"%s is not a broker id: no controller can start until you delete it", z.Path)
 		}
 	}
 }
@@ -161,7 +162,8 @@ func findListenerMismatch(pass *checkPass) {
 		for _, b := range brokers {
 			endpointsKnown := len(b.Endpoints) > 0
 			if endpointsKnown && !slices.Contains(ids, b.ID) {
-				pass.reportf(aboutBroker(b.ID), "broker %d is missing listener %s, which all other brokers have", b.ID, listener)
+				pass.reportf(aboutBroker(b.ID),
+					"broker %d is missing listener %s, which all other brokers have", b.ID, listener)
 			}
 		}
 	}

@@ -70,7 +70,9 @@ func findSettingMayStopBrokers(pass *checkPass, t *model.Topic) {
 		return
 	}
 
-	correction := pass.describeConfigCorrection(t.Name, fatal.configNames()) // such as "correct segment.ms in /config/topics/t"
+	// For example, "correct segment.ms in /config/topics/t".
+	correction := pass.describeConfigCorrection(t.Name, fatal.configNames())
+
 	f := aboutZnode(znode.TopicConfigPath(t.Name))
 	f.Severity = pass.possiblyFatalSeverity()
 	f.Text = fmt.Sprintf("a setting on %s may keep brokers from starting: %s; if a broker fails on it, %s",

@@ -76,7 +76,8 @@ func briefRetirement(r *finding.Remedy, broker int32) string {
 	condition := r.If
 	if r.Worst() >= finding.LosesRecords && len(r.SideEffects) > 0 {
 		worstLoss := r.SideEffects[0]
-		return fmt.Sprintf("%s, %s. DATA LOSS: %s (see kstate why broker %d)", condition, instruction, worstLoss, broker)
+		return fmt.Sprintf("%s, %s. DATA LOSS: %s (see kstate why broker %d)",
+			condition, instruction, worstLoss, broker)
 	}
 	return fmt.Sprintf("%s, %s (see kstate why broker %d)", condition, instruction, broker)
 }
