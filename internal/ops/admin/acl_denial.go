@@ -113,7 +113,8 @@ func (p *Plan) explainInvalidACL(conn *zkwatch.Conn) string {
 		return fmt.Sprintf("%s: %s", p.notWrittenClause(), whyCreatorACLIsInvalid)
 	}
 	return fmt.Sprintf("%s: ZooKeeper does not accept the ACL of the new znode from %s. "+
-		"Authenticate as the brokers do, by passing their files with --properties and --jaas", p.notWrittenClause(), identity)
+		"Authenticate as the brokers do, by passing their files with --properties and --jaas",
+		p.notWrittenClause(), identity)
 }
 
 // whyCreatorACLIsInvalid explains INVALIDACL for a session that hasn't authenticated. The scheme

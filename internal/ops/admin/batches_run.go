@@ -209,7 +209,12 @@ func (d *draft) failure() error {
 
 // report sends a progress update to the caller of the run.
 func (r *batchRun) report(state, text string) {
-	r.opt.Report(Progress{State: state, Text: text, Batches: r.rollout.Progress(), hasSeveralBatches: r.batches.isLarge()})
+	r.opt.Report(Progress{
+		State:             state,
+		Text:              text,
+		Batches:           r.rollout.Progress(),
+		hasSeveralBatches: r.batches.isLarge(),
+	})
 }
 
 // stepTimeout returns how long to wait for one step.

@@ -44,7 +44,8 @@ func (p *Planner) CancelDeletion(topics ...string) (*Plan, error) {
 	}
 
 	// A transaction that ends during the deletion may get no commit or abort record in the topic.
-	// Kafka: TransactionMarkerChannelManager.addTxnMarkersToBrokerQueue skips a partition that the broker has forgotten.
+	// Kafka: TransactionMarkerChannelManager.addTxnMarkersToBrokerQueue skips a partition that
+	// the broker has forgotten.
 	d.warnOf(lossOfService, "a transaction that ended during the deletion will either hang, "+
 		"or commit or abort with its producer's next one, "+
 		"so read_committed consumers may miss committed records or see aborted ones")

@@ -62,7 +62,8 @@ type stepDrop struct {
 // if cmd says so. Topic deletions that the operator is stepping through (Pause.Stepped) always are,
 // because they exist only in the controller's memory.
 func newStepDrop(f *frame.Frame, cmd command.DropStep) *stepDrop {
-	current, stepped := f.Pause.Request, f.Pause.Stepped
+	current := f.Pause.Request
+	stepped := f.Pause.Stepped
 
 	var abandoned []*frame.HeldRequest
 	if cmd.Abandon && current != stepped {

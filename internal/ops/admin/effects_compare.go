@@ -73,7 +73,8 @@ func changedPartitions(confirmed, fresh *effects) string {
 
 // changedDeletion compares how far each topic's deletion will get.
 func changedDeletion(confirmed, fresh *effects) string {
-	for _, topic := range slices.Concat(confirmed.erasedTopics, confirmed.deletedTopics, fresh.erasedTopics, fresh.deletedTopics) {
+	topics := slices.Concat(confirmed.erasedTopics, confirmed.deletedTopics, fresh.erasedTopics, fresh.deletedTopics)
+	for _, topic := range topics {
 		forecast := fresh.forecastDeletion(topic)
 		if forecast == confirmed.forecastDeletion(topic) {
 			continue

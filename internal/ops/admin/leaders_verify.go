@@ -18,8 +18,8 @@ import (
 // from the controller. So after each batch of elections, kstate asks the new leaders themselves, if it may query
 // the brokers. To limit the damage, the first batch gives each new leader only one partition.
 
-// The new leaders of a batch get newLeaderTimeout to learn of their election, plus timeoutPerReorder for each partition whose
-// replicas are reordered, because the controller sends those requests first.
+// The new leaders of a batch get newLeaderTimeout to learn of their election, plus timeoutPerReorder for each
+// partition whose replicas are reordered, because the controller sends those requests first.
 const (
 	newLeaderTimeout  = 5 * time.Second
 	timeoutPerReorder = 200 * time.Millisecond
@@ -125,7 +125,11 @@ func leadersFailingWith(code string, outcomes []ElectionOutcome) *failedLeadersE
 	}
 
 	slices.Sort(leaders)
-	return &failedLeadersError{partitions: partitions, leaders: slices.Compact(leaders), refused: code == codeNotServing}
+	return &failedLeadersError{
+		partitions: partitions,
+		leaders:    slices.Compact(leaders),
+		refused:    code == codeNotServing,
+	}
 }
 
 func (e *failedLeadersError) Error() string {

@@ -24,8 +24,8 @@ type Plan struct {
 
 	// How the change is made.
 	ControllerRequest model.Request     // sent instead of Writes; may be nil
-	auditRequest      []string          // the text of command.Plan.Request with every partition listed, for the audit log
-	usesFallback      bool              // the request goes to brokers that kstate has found itself; see fallback_client.go
+	auditRequest      []string          // command.Plan.Request with every partition listed, for the audit log
+	usesFallback      bool              // the request goes to brokers that kstate found itself; see fallback_client.go
 	ACLs              map[string]string // maps each new znode to the znode whose ACL it copies
 	batches           *batches          // nil unless the plan has elections or replica reorders
 	isLaterStep       bool              // part of the change, such as a batch or a throttle, has already been written

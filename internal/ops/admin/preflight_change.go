@@ -100,7 +100,8 @@ func refuseHarm(p *Plan, diff *whatif.Difference) {
 
 	switch {
 	case diff.NoController != nil:
-		p.refuseAndClear(workingControllerCheck, "no other broker can become the controller: "+diff.NoController.Error())
+		p.refuseAndClear(workingControllerCheck,
+			"no other broker can become the controller: "+diff.NoController.Error())
 	case diff.NeverIdle:
 		p.refuseAndClear(workingControllerCheck, neverIdleMessage)
 	case reassigns && len(diff.Offline) > 0:

@@ -81,7 +81,8 @@ func (p *Plan) copyForTrial() *Plan {
 // matters if that plan has a different risk, or loses records in more partitions.
 func (p *Plan) addAssumption(a state.Assumption, ifWrong *Plan) {
 	lostAnyway := setOf(p.effects.lostPartitions)
-	alsoLost := slices.DeleteFunc(ifWrong.effects.lostPartitions, func(tp model.TopicPartition) bool { return lostAnyway[tp] })
+	isLostAnyway := func(tp model.TopicPartition) bool { return lostAnyway[tp] }
+	alsoLost := slices.DeleteFunc(ifWrong.effects.lostPartitions, isLostAnyway)
 	if len(alsoLost) == 0 && ifWrong.Risk == p.Risk {
 		return
 	}

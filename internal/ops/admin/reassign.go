@@ -222,6 +222,10 @@ func (p *Plan) followMoves(description string, moves []znode.PartitionReassignme
 		p.Watch = append(p.Watch, znode.TopicPath(topic))
 	}
 	p.newFollower = func() Follower {
-		return &reassignmentFollower{targets: moves, expected: p.effects.partitions, isCancellation: p.reassignment.onlyCancels}
+		return &reassignmentFollower{
+			targets:        moves,
+			expected:       p.effects.partitions,
+			isCancellation: p.reassignment.onlyCancels,
+		}
 	}
 }

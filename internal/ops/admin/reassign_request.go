@@ -182,8 +182,8 @@ func (d *draft) planReassignmentEntry(
 
 	replicas = entry.Target
 	if len(replicas) == 0 || model.Repeats(replicas) {
-		d.refuse("the new replicas are valid", "the new replicas of %s are missing, or contain the same broker twice: %s",
-			tp, model.IDsOrNone(replicas))
+		d.refuse("the new replicas are valid",
+			"the new replicas of %s are missing, or contain the same broker twice: %s", tp, model.IDsOrNone(replicas))
 		return nil, false
 	}
 	if current.IsBeingReassigned() && !slices.Equal(current.Target(), replicas) {
@@ -216,7 +216,8 @@ func (d *draft) checkCancellable(tp model.TopicPartition, assignment *znode.Topi
 		// The reassignment is in /admin/reassign_partitions, but the controller hasn't started it.
 		d.refuseQueuedMoves([]model.TopicPartition{tp})
 	} else {
-		d.refuse("a reassignment is running", "%s is not being reassigned: it stays on %s", tp, model.JoinIDs(current.Replicas))
+		d.refuse("a reassignment is running",
+			"%s is not being reassigned: it stays on %s", tp, model.JoinIDs(current.Replicas))
 	}
 	return false
 }
@@ -229,7 +230,8 @@ func (d *draft) isMovingBefore24(tp model.TopicPartition, assignment *znode.Topi
 
 	// An older controller doesn't mark a reassignment in the topic's znode, so infer it from these three.
 	cluster := state.NewCluster(state.Config{Inferred: state.Inferred{Releases: d.releases()}})
-	for _, z := range d.getAll(znode.TopicPath(tp.Topic), znode.TopicPartitionStatePath(tp), znode.ReassignPartitionsPath) {
+	znodes := d.getAll(znode.TopicPath(tp.Topic), znode.TopicPartitionStatePath(tp), znode.ReassignPartitionsPath)
+	for _, z := range znodes {
 		cluster.Apply(z)
 	}
 	return cluster.View().IsBeingReassigned(tp) && cluster.Predates24()
@@ -239,7 +241,11 @@ func (d *draft) isMovingBefore24(tp model.TopicPartition, assignment *znode.Topi
 func Targets(moves []znode.PartitionReassignment, cancel bool) []model.ReassignmentTarget {
 	targets := make([]model.ReassignmentTarget, len(moves))
 	for i, move := range moves {
-		targets[i] = model.ReassignmentTarget{TopicPartition: move.TopicPartition, Target: move.Replicas, Cancel: cancel}
+		targets[i] = model.ReassignmentTarget{
+			TopicPartition: move.TopicPartition,
+			Target:         move.Replicas,
+			Cancel:         cancel,
+		}
 	}
 	return targets
 }

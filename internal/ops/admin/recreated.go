@@ -48,9 +48,10 @@ func (d *draft) warnOfAutoCreation() {
 		d.addRoutineNote("auto.create.topics.enable is false (from %s), "+
 			"so producers and consumers won't recreate the topic", value.Source)
 	case responses.Asked() || allQueriesFailed:
-		d.warnOfUnknownSetting(sideEffect, setting, "the brokers did not report whether auto.create.topics.enable is on. "+
-			"If it is (the default), any producer or consumer still using the topic will recreate it. "+
-			"Pass --properties to find out")
+		d.warnOfUnknownSetting(sideEffect, setting,
+			"the brokers did not report whether auto.create.topics.enable is on. "+
+				"If it is (the default), any producer or consumer still using the topic will recreate it. "+
+				"Pass --properties to find out")
 	default:
 		d.warnOfUnknownSetting(sideEffect, setting, "ZooKeeper does not show auto.create.topics.enable. "+
 			"If it is on (the default), any producer or consumer still using the topic will recreate it. "+

@@ -18,7 +18,7 @@ import (
 type ThrottleCleanUp struct {
 	Removed         string   // describes what kstate has removed; empty if nothing
 	Err             error    // why it could not remove more
-	ThrottledTopics []string // the topics that are still throttled, and will need the operator once their moves have ended
+	ThrottledTopics []string // the topics that stay throttled, and will need the operator once their moves end
 }
 
 // ThrottleCleanUp returns what has become of the throttle. It is complete once Run has returned.

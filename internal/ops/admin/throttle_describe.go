@@ -143,7 +143,8 @@ func (d *draft) warnOfOverwrittenRates(configs *configZnodes, newRate throttle.R
 			}
 
 			brokersByRate[old] = append(brokersByRate[old], id)
-			d.plan.throttle.replacedRates = append(d.plan.throttle.replacedRates, fmt.Sprintf("%s on broker %d", old, id))
+			replaced := fmt.Sprintf("%s on broker %d", old, id)
+			d.plan.throttle.replacedRates = append(d.plan.throttle.replacedRates, replaced)
 		}
 	}
 
