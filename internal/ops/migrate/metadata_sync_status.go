@@ -64,7 +64,9 @@ func (b *statusBuilder) hadTimeToReach(broker int32) bool {
 // ObjectionToStopping returns the reason why the given brokers must not be stopped in dual-write mode, or "" if
 // it is safe. It returns an error if it can't tell. It queries the remaining brokers, because ZooKeeper
 // doesn't show whether they would learn of the new leaders.
-func ObjectionToStopping(ctx context.Context, cluster *state.Cluster, c *client.Client, stopping []int32) (string, error) {
+func ObjectionToStopping(
+	ctx context.Context, cluster *state.Cluster, c *client.Client, stopping []int32,
+) (string, error) {
 	remaining, err := askOwnBrokers(ctx, c, clusterIDIn(cluster))
 	if err != nil {
 		return "", err

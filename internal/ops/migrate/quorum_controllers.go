@@ -14,7 +14,7 @@ import (
 type Controller struct {
 	ID      int32   `json:"id"` // -1 if only its address is known
 	Address string  `json:"address"`
-	Contact Contact `json:"contact"`           // "answered", "refused" (running, but it rejects the login) or "no-answer"
+	Contact Contact `json:"contact"`           // "answered", "refused" (runs, but rejects the login) or "no-answer"
 	Flag    *bool   `json:"migration_flag"`    // whether its migration flag is set; null if unknown
 	Active  bool    `json:"active"`            // it is known to be the active controller
 	Problem string  `json:"problem,omitempty"` // why some information is missing

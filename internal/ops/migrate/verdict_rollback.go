@@ -127,7 +127,9 @@ func (b *statusBuilder) whyBrokersCannotLeaveKRaft() string {
 func (b *statusBuilder) firstRollbackStep() string {
 	inKRaftMode := b.brokers(KRaftMode)
 	down := b.brokers(Down)
-	onlyZnodeIsLeft := slices.Equal(b.status.Dangers, []Danger{MigrationLeftBehind}) // /migration, from an earlier migration
+
+	// The znode is /migration, from an earlier migration.
+	onlyZnodeIsLeft := slices.Equal(b.status.Dangers, []Danger{MigrationLeftBehind})
 
 	switch {
 	case b.kraftOwnsController() && b.status.Controllers.has(Controller.lacksMigrationFlag):
