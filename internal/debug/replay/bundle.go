@@ -40,7 +40,7 @@ type Versions struct {
 	Made     int64                `json:"made"`                      // Unix milliseconds
 	Protocol string               `json:"inter_broker_protocol"`     // as far as the znodes show it
 	Settings []model.SettingValue `json:"settings"`                  // settings that the znodes don't show
-	Masked   []string             `json:"masked"`                    // the kinds of names to mask, if any: "hosts", "topics"
+	Masked   []string             `json:"masked"`                    // what to mask, if anything: "hosts", "topics"
 	Given    *config.Saved        `json:"broker_settings,omitempty"` // settings that the operator supplied
 }
 

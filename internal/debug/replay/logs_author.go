@@ -42,7 +42,10 @@ func parseAuthor(text string) *author {
 		return nil
 	}
 
-	prefix, role, id, epoch := m[0], m[1], m[2], m[3]
+	prefix := m[0]
+	role := m[1]
+	id := m[2]
+	epoch := m[3]
 	if role == "Broker" {
 		return &author{prefixLength: len(prefix), who: "seen by broker " + id, isBroker: true}
 	}

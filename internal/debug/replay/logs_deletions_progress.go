@@ -87,7 +87,8 @@ var (
 //	Deletion failed for replicas [Topic=t,Partition=0,Replica=2] ...
 func (k *logCluster) handleUndeletedReplicas(text string, _ []string) {
 	for _, replica := range namedReplica.FindAllStringSubmatch(text, -1) {
-		topic, broker := replica[1], logtext.Number(replica[2])
+		topic := replica[1]
+		broker := logtext.Number(replica[2])
 		k.haltDeletion(topic, broker)
 	}
 }
@@ -97,7 +98,8 @@ func (k *logCluster) handleUndeletedReplicas(text string, _ []string) {
 // Kafka: ReplicaStateMachine.startup.
 func (k *logCluster) handleInitialReplicaStates(text string, _ []string) {
 	for _, replica := range offlineReplica.FindAllStringSubmatch(text, -1) {
-		topic, broker := replica[1], logtext.Number(replica[2])
+		topic := replica[1]
+		broker := logtext.Number(replica[2])
 		if k.triage.IsPendingDeletion(topic) {
 			k.haltDeletion(topic, broker)
 		}
@@ -115,7 +117,8 @@ func (k *logCluster) handleDeletionRetry(text string, m []string) {
 
 // handleDeletionInProgress handles "Deletion for replicas 1,2 for partition t-0 of topic t in progress".
 func (k *logCluster) handleDeletionInProgress(_ string, m []string) {
-	brokers, topic := m[1], m[2]
+	brokers := m[1]
+	topic := m[2]
 	deletion := k.queueDeletion(topic)
 	if !deletion.Halted {
 		deletion.Awaited = logtext.Numbers(brokers)

@@ -43,7 +43,9 @@ func (k *logCluster) readLeaderLine(text string) (consumed bool) {
 		return false
 	}
 
-	prefix, partition, broker := m[0], m[1], m[2]
+	prefix := m[0]
+	partition := m[1]
+	broker := m[2]
 	k.entry.Who = "broker " + broker
 	return k.readLeaderMessage(logtext.Partition(partition), logtext.Number(broker), text[len(prefix):])
 }
@@ -51,13 +53,16 @@ func (k *logCluster) readLeaderLine(text string) (consumed bool) {
 // readLeaderMessage is readLeaderLine for the part of the line after its prefix.
 func (k *logCluster) readLeaderMessage(tp model.TopicPartition, leader int32, message string) (consumed bool) {
 	if m := isrProposed.FindStringSubmatch(message); m != nil {
-		oldISR, newISR, rest := m[1], m[2], message[len(m[0]):]
+		oldISR := m[1]
+		newISR := m[2]
+		rest := message[len(m[0]):]
 		k.addProposal(k.parseISRProposal(tp, leader, oldISR, newISR, rest))
 		return true
 	}
 
 	if m := isrWritten.FindStringSubmatch(message); m != nil {
-		isr, partitionEpoch := m[1], m[2]
+		isr := m[1]
+		partitionEpoch := m[2]
 		write := k.parseISRWrite(tp, leader, isr, partitionEpoch)
 		k.applyISRWrite(write, k.takeProposal(tp, leader))
 		return true
@@ -106,7 +111,9 @@ func (k *logCluster) emitISRFailure(tp model.TopicPartition, description string)
 //
 //	ISR for partition orders-0 updated to [1,2] and zkVersion updated to [7]
 func (k *logCluster) handleControllerISRWrite(_ string, m []string) {
-	tp, isr, partitionEpoch := logtext.Partition(m[1]), m[2], m[3]
+	tp := logtext.Partition(m[1])
+	isr := m[2]
+	partitionEpoch := m[3]
 	write := k.parseISRWrite(tp, unnamedLeader, isr, partitionEpoch)
 	k.applyISRWrite(write, k.proposals.unconfirmed[tp])
 }

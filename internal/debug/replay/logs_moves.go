@@ -93,7 +93,8 @@ func (k *logCluster) trackReassignment(tp model.TopicPartition, assignment model
 //
 //	Handling reassignment of partition orders-0 to new replicas 1,2
 func (k *logCluster) handleOldReassignmentStart(_ string, m []string) {
-	tp, target := logtext.Partition(m[1]), logtext.Numbers(m[2])
+	tp := logtext.Partition(m[1])
+	target := logtext.Numbers(m[2])
 	k.triage.PendingMove(k.line, tp).Target = target
 }
 
@@ -101,7 +102,8 @@ func (k *logCluster) handleOldReassignmentStart(_ string, m []string) {
 //
 //	Waiting for new replicas 1,2 for partition orders-0 ...
 func (k *logCluster) handleOldReassignmentWait(_ string, m []string) {
-	target, tp := logtext.Numbers(m[1]), logtext.Partition(m[2])
+	target := logtext.Numbers(m[1])
+	tp := logtext.Partition(m[2])
 	k.triage.PendingMove(k.line, tp).Target = target
 }
 
@@ -109,7 +111,8 @@ func (k *logCluster) handleOldReassignmentWait(_ string, m []string) {
 //
 //	1/2 replicas have caught up with the leader for partition orders-0 ... Replica(s) 2 still need to catch up
 func (k *logCluster) handleOldReassignmentLag(_ string, m []string) {
-	tp, lagging := logtext.Partition(m[1]), logtext.Numbers(m[2])
+	tp := logtext.Partition(m[1])
+	lagging := logtext.Numbers(m[2])
 	k.triage.PendingMove(k.line, tp).Awaited = lagging
 }
 

@@ -19,7 +19,8 @@ import (
 //
 //	Changed state of replica 1 for partition orders-0 from NewReplica to OnlineReplica
 func (k *logCluster) handleReplicaTransition(_ string, m []string) {
-	broker, tp := m[1], logtext.Partition(m[2])
+	broker := m[1]
+	tp := logtext.Partition(m[2])
 	from, to := m[3], m[4]
 	replica := tp.String() + "@" + broker // as in "orders-0@1"
 
@@ -99,7 +100,8 @@ var listedReplicas = regexp.MustCompile(logtext.PartitionName + ` -> \w+\((?:rep
 func (k *logCluster) handleNonPreferredLeaders(_ string, m []string) {
 	entries := m[1]
 	for _, entry := range listedReplicas.FindAllStringSubmatch(entries, -1) {
-		tp, replicas := logtext.Partition(entry[1]), entry[2]
+		tp := logtext.Partition(entry[1])
+		replicas := entry[2]
 		if k.PartitionState(tp) == model.OfflinePartition && !k.IsQueued(tp.Topic) {
 			k.updateReplicas(tp, logtext.Numbers(replicas))
 		}
