@@ -33,6 +33,8 @@ func askBrokers(description string) Plan {
 	})
 }
 
+func auditAgain() Plan { return inspectionStep("run kstate audit again with --ask-brokers") }
+
 // referToMigrateStatus returns a plan that tells the operator to check on the migration to KRaft.
 func referToMigrateStatus() Plan {
 	return planOf(action{
@@ -51,5 +53,3 @@ func migrateBack(description string, flags ...string) Plan {
 		command:     kstate("migrate back", flags),
 	})
 }
-
-func auditAgain() Plan { return inspectionStep("run kstate audit again with --ask-brokers") }

@@ -46,6 +46,10 @@ func (c *knownCluster) findLocalAddresses() map[int32]localAddress {
 	return byBroker
 }
 
+// IsLocalHost reports whether host is a loopback, wildcard or link-local address. See
+// state.IsLocalHost.
+func IsLocalHost(host string) bool { return state.IsLocalHost(host) }
+
 // localInterBrokerAddress reports whether other brokers can't connect to the broker because it
 // advertises a local-only inter-broker address. If so, it also returns the address.
 func (c *knownCluster) localInterBrokerAddress(id int32) (localAddress, bool) {
@@ -75,7 +79,3 @@ func (c *knownCluster) unreachableHosts(topic string) []int32 {
 	}
 	return slices.DeleteFunc(c.topicHosts(topic), func(id int32) bool { return !c.isUnreachableFromController(id) })
 }
-
-// IsLocalHost reports whether host is a loopback, wildcard or link-local address. See
-// state.IsLocalHost.
-func IsLocalHost(host string) bool { return state.IsLocalHost(host) }

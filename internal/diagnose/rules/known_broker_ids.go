@@ -89,6 +89,10 @@ type newcomerTiming struct {
 	deathMayBeNoticedLate bool
 }
 
+// lastStaticID is the default of reserved.broker.max.id. Kafka generates the IDs above it, and
+// kstate's own controller takes this one if it is free.
+const lastStaticID = 1000
+
 // timingOfNewcomer returns the timing of newcomer's registration. down lists all the dead brokers.
 func (c *knownCluster) timingOfNewcomer(newcomer int32, down []int32) newcomerTiming {
 	registeredAt := c.facts.Created(znode.BrokerIDPath(newcomer))
@@ -148,7 +152,3 @@ func (c *knownCluster) deathOrderFromState(
 	}
 	return diedAfter
 }
-
-// lastStaticID is the default of reserved.broker.max.id. Kafka generates the IDs above it, and
-// kstate's own controller takes this one if it is free.
-const lastStaticID = 1000

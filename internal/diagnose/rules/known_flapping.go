@@ -49,6 +49,18 @@ func (c *knownCluster) leaderThatDrops(follower int32, flapping flappingPartitio
 	return leader, others
 }
 
+// sharedLeader returns the broker that leads all the given partitions, or model.NoLeader if their
+// leaders differ. There must be at least one partition.
+func (c *knownCluster) sharedLeader(partitions []model.TopicPartition) int32 {
+	leader := c.view.Partition(partitions[0]).Leader()
+	for _, tp := range partitions[1:] {
+		if c.view.Partition(tp).Leader() != leader {
+			return model.NoLeader
+		}
+	}
+	return leader
+}
+
 // isInCrashLoop reports whether a broker flaps and is currently down. A broker that still runs without a
 // registration doesn't count as down.
 func (c *knownCluster) isInCrashLoop(id int32) bool {
@@ -67,16 +79,4 @@ func (c *knownCluster) flappingRootCause(tp model.TopicPartition, id int32) stri
 		return brokerProblemCauseID(ReplicaFlapping, id)
 	}
 	return ""
-}
-
-// sharedLeader returns the broker that leads all the given partitions, or model.NoLeader if their
-// leaders differ. There must be at least one partition.
-func (c *knownCluster) sharedLeader(partitions []model.TopicPartition) int32 {
-	leader := c.view.Partition(partitions[0]).Leader()
-	for _, tp := range partitions[1:] {
-		if c.view.Partition(tp).Leader() != leader {
-			return model.NoLeader
-		}
-	}
-	return leader
 }

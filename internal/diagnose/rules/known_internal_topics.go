@@ -45,6 +45,22 @@ var internalTopics = map[string]internalTopic{
 // defaultInternalFactor is Kafka's default replication factor for both internal topics.
 const defaultInternalFactor = 3
 
+// EffectOfDeletion describes the consequences of deleting one of Kafka's internal topics. It returns ""
+// for other topics.
+func EffectOfDeletion(topic string) string { return internalTopics[topic].effectOfDeletion }
+
+// EffectOfLostRecords describes the consequences of losing records from one of Kafka's internal topics. It
+// returns "" for other topics.
+func EffectOfLostRecords(topic string) string { return internalTopics[topic].effectOfLostRecords }
+
+// EffectOfUnwritable describes how clients would be affected if n partitions of the internal topic t
+// stopped accepting writes.
+func EffectOfUnwritable(t *model.Topic, n int) string {
+	info := internalTopics[t.Name]
+	return fmt.Sprintf("%s will then be without a working coordinator and %s",
+		info.shareOfClients(n, t), info.effectOfNoCoordinator)
+}
+
 // shareOfClients describes the proportion of clients that n of t's partitions serve, such as "about 20% of
 // the consumer groups".
 func (it internalTopic) shareOfClients(n int, t *model.Topic) string {
@@ -84,20 +100,4 @@ func (c *knownCluster) internalReplicationFactor(topic string) (factor int, know
 
 	factor, err := strconv.Atoi(strings.TrimSpace(setting.Text))
 	return factor, err == nil
-}
-
-// EffectOfDeletion describes the consequences of deleting one of Kafka's internal topics. It returns ""
-// for other topics.
-func EffectOfDeletion(topic string) string { return internalTopics[topic].effectOfDeletion }
-
-// EffectOfLostRecords describes the consequences of losing records from one of Kafka's internal topics. It
-// returns "" for other topics.
-func EffectOfLostRecords(topic string) string { return internalTopics[topic].effectOfLostRecords }
-
-// EffectOfUnwritable describes how clients would be affected if n partitions of the internal topic t
-// stopped accepting writes.
-func EffectOfUnwritable(t *model.Topic, n int) string {
-	info := internalTopics[t.Name]
-	return fmt.Sprintf("%s will then be without a working coordinator and %s",
-		info.shareOfClients(n, t), info.effectOfNoCoordinator)
 }

@@ -31,6 +31,10 @@ func (c *knownCluster) hasLeftoverMigration() bool {
 	return metadataWasCopied && !mayBeKRaft
 }
 
+// SkipsCopy reports whether new KRaft controllers would skip copying the metadata from ZooKeeper if
+// they found m in /migration. They copy it only if the recorded offset is 0 or less.
+func SkipsCopy(m *znode.MigrationState) bool { return m.KRaftMetadataOffset > 0 }
+
 // A migrationStage classifies the contents of /migration into the cases that need different plans.
 type migrationStage uint8
 
@@ -72,7 +76,3 @@ func (c *knownCluster) classifyMigrationZnode() (stage migrationStage, descripti
 		return otherStage, hasBegun
 	}
 }
-
-// SkipsCopy reports whether new KRaft controllers would skip copying the metadata from ZooKeeper if
-// they found m in /migration. They copy it only if the recorded offset is 0 or less.
-func SkipsCopy(m *znode.MigrationState) bool { return m.KRaftMetadataOffset > 0 }

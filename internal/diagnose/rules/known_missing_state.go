@@ -9,6 +9,9 @@ import (
 // This file works out why a partition has no state znode. The controller normally creates that znode when
 // it first sees the topic, and retries whenever a broker starts or stops.
 
+// earlierTopicHarm explains why moving the controller doesn't repair a recreated topic.
+const earlierTopicHarm = "the brokers still have the old logs and reject the new topic id, and a new controller would only hide the problem"
+
 // whyNoStateZnode describes why tp has no state znode.
 func (c *knownCluster) whyNoStateZnode(tp model.TopicPartition) string {
 	if c.view.IsQueued(tp.Topic) {
@@ -79,6 +82,3 @@ func (c *knownCluster) overlooksStateZnode(tp model.TopicPartition) bool {
 	canElectLeader := c.electionOutcome(tp, model.OfflineStrategy) != nil
 	return canElectLeader && c.lookupZnode(znode.TopicPartitionStatePath(tp)).Exists
 }
-
-// earlierTopicHarm explains why moving the controller doesn't repair a recreated topic.
-const earlierTopicHarm = "the brokers still have the old logs and reject the new topic id, and a new controller would only hide the problem"

@@ -30,6 +30,23 @@ func (c *knownCluster) tasksWithStatus(statuses ...state.TaskStatus) []state.Tas
 	return c.znodes.Backlog().Tasks(statuses...)
 }
 
+// StuckControllerSample returns a topic that a simulation needs to reproduce a stuck controller, or nil if it
+// needs none.
+func (c *knownCluster) StuckControllerSample() []string {
+	for _, task := range c.tasksWithStatus(state.Stuck, state.Neglected) {
+		// A missed broker restart has no topic of its own, but shows in any that the broker leads.
+		if task.Kind == state.HandleReturn {
+			if led := c.znodes.LedBy(task.Broker); led != nil {
+				return []string{led[0].Topic}
+			}
+		}
+		if task.Topic != "" && !task.AwaitsBrokers {
+			return []string{task.Topic}
+		}
+	}
+	return nil
+}
+
 // whyOverdue describes the possible reasons that a task is overdue.
 func (c *knownCluster) whyOverdue(task state.Task) string {
 	if !task.AwaitsBrokers {
@@ -57,21 +74,4 @@ func (c *knownCluster) hostsInSyncWithNobody(topic string) (ids []int32) {
 		}
 	}
 	return ids
-}
-
-// StuckControllerSample returns a topic that a simulation needs to reproduce a stuck controller, or nil if it
-// needs none.
-func (c *knownCluster) StuckControllerSample() []string {
-	for _, task := range c.tasksWithStatus(state.Stuck, state.Neglected) {
-		// A missed broker restart has no topic of its own, but shows in any that the broker leads.
-		if task.Kind == state.HandleReturn {
-			if led := c.znodes.LedBy(task.Broker); led != nil {
-				return []string{led[0].Topic}
-			}
-		}
-		if task.Topic != "" && !task.AwaitsBrokers {
-			return []string{task.Topic}
-		}
-	}
-	return nil
 }

@@ -14,6 +14,9 @@ import (
 // This file answers questions about a topic's brokers, its ID and its deletion. A deletion is requested
 // by creating the znode /admin/delete_topics/<topic>, which is called the topic's marker.
 
+// usualReplicationFactor is the replication factor of most topics, and the default for Kafka's own.
+const usualReplicationFactor = 3
+
 // topicHosts returns the sorted IDs of the brokers that have a replica of the topic.
 func (c *knownCluster) topicHosts(topic string) []int32 {
 	var ids []int32
@@ -95,6 +98,3 @@ func (c *knownCluster) markerEvidence(topic string) finding.Evidence {
 	}
 	return c.citeZnode(znode.DeleteTopicPath(topic), ifExists, ifMissing)
 }
-
-// usualReplicationFactor is the replication factor of most topics, and the default for Kafka's own.
-const usualReplicationFactor = 3

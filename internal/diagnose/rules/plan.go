@@ -136,6 +136,11 @@ func (p Plan) withSideEffect(harm finding.Harm, description string) Plan {
 	return sequence(p, Plan{harm: harm, sideEffects: finding.Clauses{description}})
 }
 
+// withRecordLossIn returns a copy of p that may lose records in the given partitions, as the warning describes.
+func (p Plan) withRecordLossIn(partitions []model.TopicPartition, warning string) Plan {
+	return sequence(p, Plan{mayLoseRecords: partitions}).withSideEffect(finding.LosesRecords, warning)
+}
+
 // withLowerRank returns a copy of p that is ranked after other plans that do the same harm.
 func (p Plan) withLowerRank() Plan { return sequence(p, Plan{ranksLower: true}) }
 
@@ -148,9 +153,4 @@ func (p Plan) withoutActionsOf(other Plan) Plan {
 		return slices.ContainsFunc(other.actions, func(b action) bool { return a.key() == b.key() })
 	})
 	return p
-}
-
-// withRecordLossIn returns a copy of p that may lose records in the given partitions, as the warning describes.
-func (p Plan) withRecordLossIn(partitions []model.TopicPartition, warning string) Plan {
-	return sequence(p, Plan{mayLoseRecords: partitions}).withSideEffect(finding.LosesRecords, warning)
 }

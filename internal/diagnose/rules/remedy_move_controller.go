@@ -41,6 +41,28 @@ func moveControllerElsewhere(rp *remedyPlanner, findings []*finding.Finding) []P
 	return []Proposal{{Plan: plan}}
 }
 
+// failedDirCaveat returns a caveat that p may be offline because of a failed log directory. That is
+// the usual reason why a partition has no leader even though a broker in its ISR is live. It
+// returns "" if p isn't in that state or the brokers have already been queried.
+func (rp *remedyPlanner) failedDirCaveat(p *model.Partition) string {
+	if rp.answers().Informative() || p.Leadership == nil {
+		return ""
+	}
+	if p.Leader() == model.NoLeader && slices.ContainsFunc(p.ISR(), rp.view.IsLive) {
+		return "this won't help if a log directory has failed (pass --ask-brokers)"
+	}
+	return ""
+}
+
+// MayMoveController reports whether the controller can be moved without any precautions, conditions
+// or harmful side effects.
+func (rp *remedyPlanner) MayMoveController() bool {
+	plain := moveController()
+	safe := rp.WithPrecautions(plain)
+	needsMoreSteps := len(safe.actions) != len(plain.actions)
+	return !needsMoreSteps && safe.harm == finding.Harmless && safe.condition == ""
+}
+
 // newControllerCanStart reports whether another controller could start, meaning that no znode blocks its startup.
 func (rp *remedyPlanner) newControllerCanStart() bool { return len(rp.facts.StartupBlockers) == 0 }
 
@@ -119,26 +141,4 @@ func (rp *remedyPlanner) withCaveatIfOwnController(move Plan) Plan {
 // sets only the condition's text, so programs see p as unconditional. p is harmless even if the problem is recent.
 func ifLastedTwoMinutes(p Plan) Plan {
 	return sequence(Plan{condition: "if this has lasted for two minutes"}, p)
-}
-
-// MayMoveController reports whether the controller can be moved without any precautions, conditions
-// or harmful side effects.
-func (rp *remedyPlanner) MayMoveController() bool {
-	plain := moveController()
-	safe := rp.WithPrecautions(plain)
-	needsMoreSteps := len(safe.actions) != len(plain.actions)
-	return !needsMoreSteps && safe.harm == finding.Harmless && safe.condition == ""
-}
-
-// failedDirCaveat returns a caveat that p may be offline because of a failed log directory. That is
-// the usual reason why a partition has no leader even though a broker in its ISR is live. It
-// returns "" if p isn't in that state or the brokers have already been queried.
-func (rp *remedyPlanner) failedDirCaveat(p *model.Partition) string {
-	if rp.answers().Informative() || p.Leadership == nil {
-		return ""
-	}
-	if p.Leader() == model.NoLeader && slices.ContainsFunc(p.ISR(), rp.view.IsLive) {
-		return "this won't help if a log directory has failed (pass --ask-brokers)"
-	}
-	return ""
 }

@@ -27,6 +27,13 @@ func (rp *remedyPlanner) removeLeftoverThrottle(f *finding.Finding) Plan {
 	return rp.removeThrottle(f.Topic)
 }
 
+// throttledReplicaKeysOf returns the config keys for throttled leader and follower replicas that
+// are set on the topic.
+func (c *knownCluster) throttledReplicaKeysOf(topic string) []string {
+	keys := []string{throttle.Leader.ListKey(), throttle.Follower.ListKey()}
+	return slices.DeleteFunc(keys, func(key string) bool { return c.topicSettings(topic)[key] == "" })
+}
+
 // relieveThrottle returns a plan that lets the followers of tp catch up in spite of the given limits. A follower
 // never does while producers write faster than its throttle allows.
 func (ab *actionBuilder) relieveThrottle(tp model.TopicPartition, limits []rateLimit, followers ...int32) Plan {
@@ -120,11 +127,4 @@ func (c *knownCluster) measureGrowthOfMoves() (rate throttle.Rate) {
 		}
 	}
 	return rate
-}
-
-// throttledReplicaKeysOf returns the config keys for throttled leader and follower replicas that
-// are set on the topic.
-func (c *knownCluster) throttledReplicaKeysOf(topic string) []string {
-	keys := []string{throttle.Leader.ListKey(), throttle.Follower.ListKey()}
-	return slices.DeleteFunc(keys, func(key string) bool { return c.topicSettings(topic)[key] == "" })
 }

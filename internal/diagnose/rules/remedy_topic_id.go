@@ -94,6 +94,11 @@ func (rp *remedyPlanner) groupUnservedLogs(broker int32, tp model.TopicPartition
 	}
 }
 
+// logPath returns the path of a partition's log on the given broker.
+func (rp *remedyPlanner) logPath(id int32, tp model.TopicPartition, log state.Log) string {
+	return path.Join(logDirPath(rp.answer(id), log), tp.String())
+}
+
 // moveUnservedLogs returns a plan that moves the logs out of the broker's log directory, with
 // alternatives in case they turn out not to be from an earlier topic.
 func (rp *remedyPlanner) moveUnservedLogs(broker int32, logs unservedLogGroup) Plan {
@@ -145,9 +150,4 @@ func clearUnfinishedDeletion() Plan {
 		withoutSimulation(). // a simulated controller doesn't have that in-memory state
 		withCaveat("if a topic was removed by hand, its brokers may ignore the new controller and reject writes " +
 			"until they restart, so run kstate audit --ask-brokers afterwards")
-}
-
-// logPath returns the path of a partition's log on the given broker.
-func (rp *remedyPlanner) logPath(id int32, tp model.TopicPartition, log state.Log) string {
-	return path.Join(logDirPath(rp.answer(id), log), tp.String())
 }

@@ -88,16 +88,6 @@ func explainAddressNotRoutable(e *explanationBuilder, f *finding.Finding, cause 
 	cause.Blocking = f.Severity == finding.SeverityError
 }
 
-func fixAddressNotRoutable(_ *remedyPlanner, f *finding.Finding) Plan {
-	return correctAddress(*f.Broker)
-}
-
-// correctAddress returns the remedy for a broker that advertises a local address.
-func correctAddress(id int32) Plan {
-	return manualStartStep([]int32{id},
-		"set broker %d's advertised.listeners to an address that other machines can reach, then restart it", id)
-}
-
 // addressCause returns the cause to report for a broker that advertises a local-only address.
 func (rp *remedyPlanner) addressCause(a localAddress) finding.Cause {
 	return finding.Cause{
@@ -108,4 +98,14 @@ func (rp *remedyPlanner) addressCause(a localAddress) finding.Cause {
 		Evidence:  []finding.Evidence{rp.registrationEvidence(a.broker, rp.view.Broker(a.broker))},
 		Remedies:  rp.hints(correctAddress(a.broker)),
 	}
+}
+
+func fixAddressNotRoutable(_ *remedyPlanner, f *finding.Finding) Plan {
+	return correctAddress(*f.Broker)
+}
+
+// correctAddress returns the remedy for a broker that advertises a local address.
+func correctAddress(id int32) Plan {
+	return manualStartStep([]int32{id},
+		"set broker %d's advertised.listeners to an address that other machines can reach, then restart it", id)
 }

@@ -12,9 +12,18 @@ import (
 	"kstate/model/finding"
 )
 
-// findReplicaCountsDiffer is the check of replicaCountsDifferRule. It reports a topic whose partitions
-// have different numbers of replicas. The intended number is unknown, so the finding lists the
-// partitions that differ from the most common one:
+var replicaCountsDifferRule = Rule{
+	Kind:        ReplicaCountsDiffer,
+	Severity:    finding.SeverityInfo,
+	Needs:       state.ZooKeeperMode,
+	Description: "a topic's partitions have different numbers of replicas",
+	Summary:     "%d topics have partitions with different numbers of replicas",
+	CheckTopic:  findReplicaCountsDiffer,
+	Remedies:    []Proposer{perFinding((*remedyPlanner).equalizeReplicaCounts)},
+}
+
+// findReplicaCountsDiffer reports a topic whose partitions have different numbers of replicas. The
+// intended number is unknown, so the finding lists the partitions that differ from the most common one:
 //
 //	t-1, t-4 have 2 replicas while the other partitions in t have 3: the cause may be ...
 func findReplicaCountsDiffer(pass *checkPass, t *model.Topic) {
@@ -105,14 +114,4 @@ func (c replicaCounts) describeExcept(usual int) string {
 		clauses = append(clauses, text.Pluralf(len(c[count]), "%s has %s", "%s have %s", names, replicas))
 	}
 	return strings.Join(clauses, ", ")
-}
-
-var replicaCountsDifferRule = Rule{
-	Kind:        ReplicaCountsDiffer,
-	Severity:    finding.SeverityInfo,
-	Needs:       state.ZooKeeperMode,
-	Description: "a topic's partitions have different numbers of replicas",
-	Summary:     "%d topics have partitions with different numbers of replicas",
-	CheckTopic:  findReplicaCountsDiffer,
-	Remedies:    []Proposer{perFinding((*remedyPlanner).equalizeReplicaCounts)},
 }
