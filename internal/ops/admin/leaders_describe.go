@@ -16,6 +16,24 @@ import (
 // This file describes the predicted results of elections to the operator, mostly by adding lines to a draft plan.
 // An election is given as a model.PreviewResult, which holds the old leader and either the new one or an error.
 
+// WhyElectionUnavailable explains why an election with strategy s can't be requested on a live cluster
+// and what to do instead. It returns "" if the election can be requested.
+func WhyElectionUnavailable(s model.Strategy) string {
+	switch s {
+	case model.PreferredStrategy, model.OfflineUncleanStrategy:
+		return ""
+	case model.OfflineStrategy:
+		return "an offline election can't be requested. " +
+			"The controller runs one automatically when a leader fails or a broker in the ISR starts. " +
+			"For advice, run kstate why partition. If you accept data loss, pass --strategy unclean"
+	case model.ReassignStrategy:
+		return "this election runs as part of a reassignment, so use kstate reassign. " +
+			"When the old leader is removed, the first new replica becomes the leader"
+	}
+	return "this election runs as part of a controlled shutdown. " +
+		"Stop the broker (SIGTERM, kafka-server-stop), and the controller will elect new leaders"
+}
+
 // whyNoElection says that none of the eligible partitions needs an election.
 func whyNoElection(strategy model.Strategy, counts partitionCounts) string {
 	isPreferred := strategy == model.PreferredStrategy
@@ -138,22 +156,4 @@ func describeLosslessAlternative(v *model.View, plan *command.LeaderPlan) string
 		"To avoid data loss, start %s instead, if it still has its data.",
 		"To avoid data loss, start %s instead, if they still have their data.",
 		model.NameBrokers(toStart))
-}
-
-// WhyElectionUnavailable explains why an election with strategy s can't be requested on a live cluster
-// and what to do instead. It returns "" if the election can be requested.
-func WhyElectionUnavailable(s model.Strategy) string {
-	switch s {
-	case model.PreferredStrategy, model.OfflineUncleanStrategy:
-		return ""
-	case model.OfflineStrategy:
-		return "an offline election can't be requested. " +
-			"The controller runs one automatically when a leader fails or a broker in the ISR starts. " +
-			"For advice, run kstate why partition. If you accept data loss, pass --strategy unclean"
-	case model.ReassignStrategy:
-		return "this election runs as part of a reassignment, so use kstate reassign. " +
-			"When the old leader is removed, the first new replica becomes the leader"
-	}
-	return "this election runs as part of a controlled shutdown. " +
-		"Stop the broker (SIGTERM, kafka-server-stop), and the controller will elect new leaders"
 }

@@ -107,6 +107,9 @@ func (p *Plan) clearActions() {
 // hasWritesOrRequest reports whether a plan without batches writes or sends anything besides a throttle.
 func (p *Plan) hasWritesOrRequest() bool { return len(p.Writes) > 0 || p.ControllerRequest != nil }
 
+// maxListed is how many partitions or topics a request or a message lists before it counts the rest.
+const maxListed = 10
+
 // maxExpectLines limits the length of Plan.Expect.
 const maxExpectLines = 1000
 
@@ -155,9 +158,6 @@ func (p *Plan) pathsToCreate() []string {
 	}
 	return paths
 }
-
-// maxListed is how many partitions or topics a request or a message lists before it counts the rest.
-const maxListed = 10
 
 // topicsOf returns the topics of the partitions, sorted and without duplicates.
 func topicsOf(partitions []model.TopicPartition) []string {

@@ -86,6 +86,14 @@ func (d *draft) promotesFirstReplica(tp model.TopicPartition, target []int32) bo
 	return !isAlreadyPreferred
 }
 
+func reassignmentLine(tp model.TopicPartition, from, to []int32) string {
+	return reassignmentResult(tp, from, to).String()
+}
+
+func reassignmentResult(tp model.TopicPartition, from, to []int32) command.Expectation {
+	return command.ExpectationFor(tp, fmt.Sprintf("replicas %s -> %s", model.JoinIDs(from), model.JoinIDs(to)))
+}
+
 // A shrinkingPartition is a partition that will have fewer replicas.
 type shrinkingPartition struct {
 	partition     model.TopicPartition
@@ -170,12 +178,4 @@ func (d *draft) runningMoves() (running []model.TopicPartition, unreadable []str
 		}
 	}
 	return running, unreadable
-}
-
-func reassignmentLine(tp model.TopicPartition, from, to []int32) string {
-	return reassignmentResult(tp, from, to).String()
-}
-
-func reassignmentResult(tp model.TopicPartition, from, to []int32) command.Expectation {
-	return command.ExpectationFor(tp, fmt.Sprintf("replicas %s -> %s", model.JoinIDs(from), model.JoinIDs(to)))
 }
