@@ -112,6 +112,23 @@ func (c *checker) checkAllZnodes(inputs Inputs) {
 	}
 }
 
+// kindsEndangeredByElection lists the findings about topics whose ID in ZooKeeper is missing, wrong or
+// unreadable. If another broker becomes the controller, such a topic may lose its data. These kinds are
+// reported first, because repairTopicsFirst refers to "the topics above".
+var kindsEndangeredByElection = []string{"topic-without-id", "topic-id-differs", "topic-znode-unreadable"}
+
+// kindsFixedByElection lists the findings whose fix makes another broker the controller, perhaps
+// through a restart.
+var kindsFixedByElection = []string{
+	"stale-migration-znode", "kraft-controller-epoch-too-high", "controller-znode-unreadable",
+	"controller-epoch-missing", "no-broker-registered", "broker-registration-persistent",
+	"broker-znode-unreadable", "broker-lacks-inter-broker-listener", "partition-without-state",
+	"protocol-too-old", "protocols-differ", "state-epoch-above-controller-epoch",
+}
+
+// repairTopicsFirst precedes a fix that elects a new controller, if that endangers a topic.
+const repairTopicsFirst = "First write back what the topics above have lost, because this elects a new controller. "
+
 // warnBeforeElections protects topics with a damaged znode or ID, which the next ZooKeeper-mode
 // controller might empty. If there are any, each fix that elects a new controller gets a first
 // sentence that tells the operator to repair those topics first.
@@ -132,20 +149,3 @@ func (c *checker) warnBeforeElections() {
 		}
 	}
 }
-
-// kindsEndangeredByElection lists the findings about topics whose ID in ZooKeeper is missing, wrong or
-// unreadable. If another broker becomes the controller, such a topic may lose its data. These kinds are
-// reported first, because repairTopicsFirst refers to "the topics above".
-var kindsEndangeredByElection = []string{"topic-without-id", "topic-id-differs", "topic-znode-unreadable"}
-
-// kindsFixedByElection lists the findings whose fix makes another broker the controller, perhaps
-// through a restart.
-var kindsFixedByElection = []string{
-	"stale-migration-znode", "kraft-controller-epoch-too-high", "controller-znode-unreadable",
-	"controller-epoch-missing", "no-broker-registered", "broker-registration-persistent",
-	"broker-znode-unreadable", "broker-lacks-inter-broker-listener", "partition-without-state",
-	"protocol-too-old", "protocols-differ", "state-epoch-above-controller-epoch",
-}
-
-// repairTopicsFirst precedes a fix that elects a new controller, if that endangers a topic.
-const repairTopicsFirst = "First write back what the topics above have lost, because this elects a new controller. "

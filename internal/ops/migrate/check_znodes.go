@@ -36,6 +36,14 @@ func (c *checker) checkOtherZnodes() {
 // znodeWasRead reports whether kstate could read z. If not, z.Data says nothing.
 func znodeWasRead(z model.Znode) bool { return z.Err == "" }
 
+// readFailed reports whether kstate can't know what a znode contains or whether it exists.
+func (c *checker) readFailed(path string) bool {
+	if znodeErr, ok := c.cluster.ZnodeError(path); ok {
+		return znodeErr.ReadFailed
+	}
+	return c.cluster.Lookup(path).Err != ""
+}
+
 // checkZooKeeperACL reports the identities in a znode's ACL, which the KRaft controllers will need.
 func (c *checker) checkZooKeeperACL(path string) {
 	for _, entry := range c.snapshot.ACL(path) {
@@ -105,12 +113,4 @@ func decodeProblem(err error) string {
 		return bad.Problem()
 	}
 	return err.Error()
-}
-
-// readFailed reports whether kstate can't know what a znode contains or whether it exists.
-func (c *checker) readFailed(path string) bool {
-	if znodeErr, ok := c.cluster.ZnodeError(path); ok {
-		return znodeErr.ReadFailed
-	}
-	return c.cluster.Lookup(path).Err != ""
 }

@@ -49,6 +49,10 @@ func (st *Status) Next() string {
 	return st.nextWithoutDanger()
 }
 
+// verifyFinalizedStep is the next step if kstate can't verify that the migration is finalized. Its
+// argument is the step after that. 3 stands for POST_MIGRATION; see stateFinalized.
+const verifyFinalizedStep = "check that the active controller's metric ZkMigrationState is 3, which means finalized. If it is not, its server.log says why. If it is, %s"
+
 // nextWithoutDanger returns the next step if no danger is known. Doubts about the controllers must be
 // settled before the migration goes on.
 func (st *Status) nextWithoutDanger() string {
@@ -177,7 +181,3 @@ func (st *Status) reachesOnlyMinority() bool {
 	majority := len(st.Controllers)/2 + 1
 	return running > 0 && running < majority
 }
-
-// verifyFinalizedStep is the next step if kstate can't verify that the migration is finalized. Its
-// argument is the step after that. 3 stands for POST_MIGRATION; see stateFinalized.
-const verifyFinalizedStep = "check that the active controller's metric ZkMigrationState is 3, which means finalized. If it is not, its server.log says why. If it is, %s"

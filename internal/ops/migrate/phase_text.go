@@ -18,6 +18,9 @@ var phaseDescriptions = map[Phase]string{
 	RolledBack:  "no migration is under way",
 }
 
+// unverifiedPhaseText describes the phase if kstate can't verify that the migration is finalized.
+const unverifiedPhaseText = "the migration may be finalized: the active controller has no migration flag"
+
 // PhaseText describes the migration's current phase for the user. If several phases are possible, it
 // lists them:
 //
@@ -75,6 +78,3 @@ func (st *Status) describePossiblePhases() (descriptions []string) {
 	}
 	return descriptions
 }
-
-// unverifiedPhaseText describes the phase if kstate can't verify that the migration is finalized.
-const unverifiedPhaseText = "the migration may be finalized: the active controller has no migration flag"

@@ -62,6 +62,11 @@ func (p *Process) isZooKeeperBroker() bool { return !p.isKRaft() }
 // hasMigrationFlag reports whether p has zookeeper.metadata.migration.enable=true.
 func (p *Process) hasMigrationFlag() bool { return isOn(p.Settings, migrationFlagSetting) }
 
+// isOn reports whether a boolean setting is true.
+func isOn(settings map[string]string, name string) bool {
+	return strings.EqualFold(strings.TrimSpace(settings[name]), "true")
+}
+
 // isHybridBroker reports whether p takes part in a migration, but still runs in ZooKeeper mode.
 func (p *Process) isHybridBroker() bool { return p.isZooKeeperBroker() && p.hasMigrationFlag() }
 
@@ -75,6 +80,16 @@ func (p *Process) usesQuorum() bool    { return p.isKRaft() || p.hasMigrationFla
 func (p *Process) interBrokerListener() string {
 	name := cmp.Or(p.Settings[config.ListenerName], p.Settings[config.ListenerProtocol], "PLAINTEXT")
 	return strings.ToUpper(strings.TrimSpace(name))
+}
+
+// listenerNames returns the upper-case names in a setting whose entries have the form NAME,
+// NAME:PROTOCOL or NAME://ADDRESS.
+func (p *Process) listenerNames(setting string) (names []string) {
+	for _, entry := range splitList(p.Settings[setting]) {
+		name, _, _ := strings.Cut(entry, ":")
+		names = append(names, strings.ToUpper(strings.TrimSpace(name)))
+	}
+	return names
 }
 
 // id returns p's node.id or broker.id, or unknownID if it has neither.
@@ -127,19 +142,4 @@ func splitList(value string) (entries []string) {
 // without returns a copy of names that lacks those in unwanted.
 func without(names, unwanted []string) []string {
 	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return slices.Contains(unwanted, name) })
-}
-
-// isOn reports whether a boolean setting is true.
-func isOn(settings map[string]string, name string) bool {
-	return strings.EqualFold(strings.TrimSpace(settings[name]), "true")
-}
-
-// listenerNames returns the upper-case names in a setting whose entries have the form NAME,
-// NAME:PROTOCOL or NAME://ADDRESS.
-func (p *Process) listenerNames(setting string) (names []string) {
-	for _, entry := range splitList(p.Settings[setting]) {
-		name, _, _ := strings.Cut(entry, ":")
-		names = append(names, strings.ToUpper(strings.TrimSpace(name)))
-	}
-	return names
 }

@@ -44,6 +44,10 @@ func (b *statusBuilder) rollbackVerdict() Verdict {
 	return v
 }
 
+// blockedRollbackReason says why a rollback is unsafe while a broker blocks the finalization. Its
+// argument is the step that gives the controllers their migration flag back.
+const blockedRollbackReason = "the active controller does not keep ZooKeeper up to date. First %s. A failover to a controller without the flag may finalize the migration"
+
 // baseRollbackVerdict is rollbackVerdict without the warning about the epoch.
 func (b *statusBuilder) baseRollbackVerdict() Verdict {
 	switch b.status.nodes.finalization {
@@ -182,6 +186,9 @@ func (b *statusBuilder) unknownRollbackVerdict() Verdict {
 	}
 }
 
+// unverifiedRollbackAdvice follows the statement that the migration may be finalized.
+const unverifiedRollbackAdvice = "If so, there is no way back"
+
 // adviceIfMaybeFinalized returns a sentence on how to find out whether the migration is finalized.
 func (b *statusBuilder) adviceIfMaybeFinalized() string {
 	st := b.status
@@ -201,10 +208,3 @@ func (b *statusBuilder) adviceIfMaybeFinalized() string {
 	}
 	return "If you have stopped the KRaft controllers, and none ever ran without the migration flag, run kstate migrate back"
 }
-
-// unverifiedRollbackAdvice follows the statement that the migration may be finalized.
-const unverifiedRollbackAdvice = "If so, there is no way back"
-
-// blockedRollbackReason says why a rollback is unsafe while a broker blocks the finalization. Its
-// argument is the step that gives the controllers their migration flag back.
-const blockedRollbackReason = "the active controller does not keep ZooKeeper up to date. First %s. A failover to a controller without the flag may finalize the migration"
