@@ -35,6 +35,9 @@ type Entry struct {
 	announced *isrProposalDetails // what the leader logged when it proposed this ISR change, if anything
 }
 
+// isRecordingWarning reports whether e warns that a part of the recording is damaged or missing.
+func isRecordingWarning(e *Entry) bool { return e.WarningKind != "" }
+
 // A Span is a time range in Unix milliseconds. A zero From or To leaves that end unbounded.
 type Span struct{ From, To int64 }
 
@@ -81,6 +84,3 @@ func (p *Player) emitIfStepFailed(step model.Step, result model.Result) {
 		p.emit(Entry{Record: record})
 	}
 }
-
-// isRecordingWarning reports whether e warns that a part of the recording is damaged or missing.
-func isRecordingWarning(e *Entry) bool { return e.WarningKind != "" }
