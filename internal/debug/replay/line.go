@@ -66,7 +66,7 @@ func lineOf(e *Entry) *Line {
 		l.setTransition(step.Replica.String(), step.From.String(), step.To.String(), step.Reason)
 		l.setLeadership(step.Leadership)
 	case *model.Log:
-		if e.WarningKind != "" {
+		if isRecordingWarning(e) {
 			l.Type = "doubt"
 			l.What = step.Text
 		}

@@ -60,8 +60,7 @@ func (s *Source) Lines(span Span, yield func(*Line) error) ([]frame.SummaryEntry
 
 	produceLines := func(put pipeline.Put[*Line]) error {
 		p.visit = func(e *Entry) error {
-			isWarning := e.WarningKind != ""
-			if e.At < span.From && !isWarning {
+			if e.At < span.From && !isRecordingWarning(e) {
 				return nil
 			}
 			line := lineOf(e)
