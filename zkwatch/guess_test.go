@@ -75,7 +75,7 @@ func TestSmallTopicIsListedOnlyIfPartitionNamesAreUnusual(t *testing.T) {
 func countReads(requests []string, path string) int {
 	count := 0
 	for _, request := range requests {
-		for _, field := range strings.Fields(request) {
+		for field := range strings.FieldsSeq(request) {
 			if field == path {
 				count++
 			}

@@ -42,7 +42,7 @@ func restorePasted(text string) string {
 	const misreadByteOrderMark = "ï»¿"
 	text = strings.ReplaceAll(text, "\n"+misreadByteOrderMark, "\n")
 
-	for _, char := range strings.Split(pastedCharacters, "") {
+	for char := range strings.SplitSeq(pastedCharacters, "") {
 		misread, _ := userfile.DecodeLatin1([]byte(char))
 		text = strings.ReplaceAll(text, misread, char)
 	}

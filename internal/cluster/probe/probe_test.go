@@ -13,7 +13,7 @@ import (
 // The reference is franz-go's table of the API versions in each release.
 func TestReleaseIsInferredFromAPIVersions(t *testing.T) {
 	const releases = "0.11.0 1.0 1.1 2.0 2.1 2.2 2.3 2.4 2.5 2.6 2.7 2.8 3.0 3.1 3.2 3.3 3.4 3.5 3.6 3.7 3.8 3.9"
-	for _, release := range strings.Fields(releases) {
+	for release := range strings.FieldsSeq(releases) {
 		versions := kmsg.NewPtrApiVersionsResponse()
 		kversion.FromString(release).EachMaxKeyVersion(func(key, version int16) {
 			versions.ApiKeys = append(versions.ApiKeys, kmsg.ApiVersionsResponseApiKey{ApiKey: key, MaxVersion: version})

@@ -68,7 +68,7 @@ func newClusterWithout(t *testing.T, down []int32, partitions ...string) Cluster
 func parsePartition(t *testing.T, description string) (assignment model.ReplicaAssignment, stateZnode []byte) {
 	t.Helper()
 	fields := map[string]string{}
-	for _, field := range strings.Fields(description) {
+	for field := range strings.FieldsSeq(description) {
 		key, value, _ := strings.Cut(field, "=")
 		fields[key] = value
 	}

@@ -71,7 +71,7 @@ func mapWithKafka(t *testing.T, jars *realkafka.Jars, cases []mappingCase) []str
 
 	// Each line is either "!" for a failure, or "=" and the user in Base64.
 	var users []string
-	for _, line := range strings.Fields(output) {
+	for line := range strings.FieldsSeq(output) {
 		if line == "!" {
 			users = append(users, rejected)
 			continue

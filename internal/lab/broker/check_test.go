@@ -38,7 +38,7 @@ func must(t *testing.T, err error) {
 // those that run tests.
 func countGoroutines() int {
 	count := 0
-	for _, stack := range strings.Split(allStacks(), "\n\n") {
+	for stack := range strings.SplitSeq(allStacks(), "\n\n") {
 		underTest := strings.Contains(stack, "lab/broker.(") || strings.Contains(stack, "go-zookeeper")
 		if underTest && !strings.Contains(stack, "testing.tRunner") {
 			count++

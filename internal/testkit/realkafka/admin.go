@@ -49,7 +49,7 @@ func (c *Cluster) CreateTopic(topic string, assignment [][]int32, config map[str
 		reqTopic.ReplicaAssignment = append(reqTopic.ReplicaAssignment, partition)
 	}
 	for _, name := range slices.Sorted(maps.Keys(config)) {
-		entry := kmsg.CreateTopicsRequestTopicConfig{Name: name, Value: kmsg.StringPtr(config[name])}
+		entry := kmsg.CreateTopicsRequestTopicConfig{Name: name, Value: new(config[name])}
 		reqTopic.Configs = append(reqTopic.Configs, entry)
 	}
 	req := kmsg.NewPtrCreateTopicsRequest()

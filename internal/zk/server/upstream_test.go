@@ -102,7 +102,7 @@ func buildUpstreamSuite(t *testing.T) *upstreamSuite {
 	if err != nil {
 		t.Fatalf("listing go-zookeeper's tests: %v", err)
 	}
-	for _, name := range strings.Fields(string(names)) {
+	for name := range strings.FieldsSeq(string(names)) {
 		if !slices.Contains(ensembleTests, name) {
 			suite.tests = append(suite.tests, &upstreamTest{name: name})
 		}

@@ -47,7 +47,7 @@ func (c *toolComparison) startSlowReassignments() {
 // throttleLeader throttles a topic's replication, and waits until broker 1, its leader, knows that.
 func (c *toolComparison) throttleLeader(topic string) {
 	c.t.Helper()
-	configs := []kadm.AlterConfig{{Name: "leader.replication.throttled.replicas", Value: kadm.StringPtr("*")}}
+	configs := []kadm.AlterConfig{{Name: "leader.replication.throttled.replicas", Value: new("*")}}
 	responses, err := kadm.NewClient(c.cluster.Client()).AlterTopicConfigs(realtest.MinutesContext(c.t, 1), configs, topic)
 	if err != nil || responses[0].Err != nil {
 		c.t.Fatalf("throttle %s: %+v, %v", topic, responses, err)

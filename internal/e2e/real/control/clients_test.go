@@ -104,7 +104,7 @@ func testProducerDuringChanges(t *testing.T, cluster *realkafka.Cluster, address
 	ctx := realtest.MinutesContext(t, 5)
 	client := realtest.DialKafka(t, address)
 	admin := kadm.NewClient(client)
-	configs := map[string]*string{"min.insync.replicas": kadm.StringPtr("2")}
+	configs := map[string]*string{"min.insync.replicas": new("2")}
 	for _, topic := range []string{"kept", "doomed"} {
 		created, err := admin.CreateTopic(ctx, partitions, replicationFactor, configs, topic)
 		if err != nil || created.Err != nil {
