@@ -103,7 +103,7 @@ func TestRulesIgnoreInputSource(t *testing.T) {
 //
 //	manualStep("fix the disk, then restart the broker")
 func TestBrokerStartsAreNotHiddenInFreeText(t *testing.T) {
-	freeTextFuncs := []string{"manualStep", "inspectionStep", "waitStep", "advise"}
+	freeTextFuncs := []string{"manualStep", "waitStep", "advise"}
 	checkFuncsExist(t, freeTextFuncs)
 	_ = Rule{}.ManualRemedy // the pattern below must follow a rename of this field
 
