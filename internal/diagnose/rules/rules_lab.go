@@ -12,8 +12,14 @@ import (
 )
 
 // This file has the rules about the lab, kstate's built-in cluster of simulated brokers, in which the
-// user can kill brokers and inject faults. They are listed in screenRules. Their checks get a
-// frame.Frame, which holds everything needed to draw the dashboard once.
+// user can kill brokers and inject faults. Their checks get the dashboard's current frame, which
+// describes the lab's brokers and its controller.
+
+// Kinds of findings about the lab.
+const (
+	ControllerRival Kind = "controller-rival"
+	LabFailure      Kind = "lab-failure"
+)
 
 var controllerRivalRule = Rule{
 	Kind:        ControllerRival,
@@ -25,14 +31,14 @@ var controllerRivalRule = Rule{
 	},
 }
 
-func findControllerRival(pass *checkPass, shown *frame.Frame) {
-	labIsOnStandby := shown.Mode == frame.LabMode && !shown.Controller.Self
-	if !labIsOnStandby {
+func findControllerRival(pass *checkPass, current *frame.Frame) {
+	kstateIsController := current.Controller.Self
+	if current.Mode != frame.LabMode || kstateIsController {
 		return
 	}
 
 	// The znodes and the frame must agree on who the controller is.
-	if id := pass.controllerStatus().ID; id >= 0 && id == shown.Controller.ID {
+	if id := pass.controllerStatus().ID; id >= 0 && id == current.Controller.ID {
 		pass.report(finding.Finding{Text: "another process is the controller, so the lab's own is on standby"})
 	}
 }
@@ -47,8 +53,8 @@ var labFailureRule = Rule{
 }
 
 // findLabFailure reports each broker that was killed but is still registered, or has injected faults.
-func findLabFailure(pass *checkPass, shown *frame.Frame) {
-	for _, b := range shown.Brokers {
+func findLabFailure(pass *checkPass, current *frame.Frame) {
+	for _, b := range current.Brokers {
 		if pass.wasKilled(&b) {
 			pass.reportKilledLabBroker(b.ID)
 		} else {
@@ -80,60 +86,63 @@ func (pass *checkPass) reportInjectedFaults(b *history.BrokerStatus) {
 	}
 }
 
-// labFailureCauseID returns the ID that other findings store in Finding.Because if f is their cause. The
-// finding about a killed broker replaces its ListenerUnreachable finding, so it takes over that ID.
+// labFailureCauseID returns the ID that other findings store in Finding.Because if f is their cause.
 func labFailureCauseID(f *finding.Finding) string {
 	if isKilledLabBroker(f) {
+		// f is shown instead of the broker's ListenerUnreachable finding, so it takes over its effects.
 		return brokerProblemCauseID(ListenerUnreachable, *f.Broker)
 	}
-	return brokerProblemAsRootCause(f)
+	return brokerProblemCauseID(LabFailure, *f.Broker)
 }
 
 // isKilledLabBroker reports whether f is about a lab broker that was killed but is still registered.
-// Such a finding is recognized by its first remedy, which starts the broker.
+// A killed broker and an injected fault share one kind, but only the remedy for the first starts a broker.
 func isKilledLabBroker(f *finding.Finding) bool {
-	if !f.Is(LabFailure) || len(f.Remedies) == 0 {
-		return false
-	}
-	actions := f.Remedies[0].Order
-	return slices.ContainsFunc(actions, func(a finding.Action) bool { return a.Kind == finding.ActionStart })
+	return f.Is(LabFailure) && len(f.Remedies) > 0 && startsBroker(f.Remedies[0])
 }
 
-// mergeIntoLabFailures removes findings that only restate a fault injected into a lab broker. Any
-// effects of a removed finding are attributed to the broker's LabFailure finding instead. If a
-// removed finding was an error, the LabFailure finding becomes an error too.
+// mergeIntoLabFailures removes the findings that only restate a fault injected into a lab broker. The
+// broker's LabFailure finding takes their place. It modifies list and returns the shortened slice.
 func mergeIntoLabFailures(list []finding.Finding) []finding.Finding {
-	faultByBroker := map[int32]*finding.Finding{}
+	var faultyBrokers []int32
 	for i := range list {
 		if f := &list[i]; f.Is(LabFailure) && !isKilledLabBroker(f) {
-			faultByBroker[*f.Broker] = f
+			takeOverFromRestatements(f, list)
+			faultyBrokers = append(faultyBrokers, *f.Broker)
 		}
 	}
-	if len(faultByBroker) == 0 {
+	if len(faultyBrokers) == 0 {
 		return list
 	}
+	return slices.DeleteFunc(list, func(f finding.Finding) bool { return restatesLabFault(&f, faultyBrokers...) })
+}
 
-	restatesFault := func(f finding.Finding) bool {
-		return f.Is(FollowerNotFetching, BrokerSilent) && faultByBroker[*f.Broker] != nil
-	}
+// restatesLabFault reports whether f describes a symptom of the faults injected into one of the brokers.
+func restatesLabFault(f *finding.Finding, faultyBrokers ...int32) bool {
+	return f.Is(FollowerNotFetching, BrokerSilent) && slices.Contains(faultyBrokers, *f.Broker)
+}
 
-	// Let each fault take the place of the findings that restate it.
-	newCauseIDs := map[string]string{} // by the ID of a removed finding
-	for _, f := range list {
-		if !restatesFault(f) {
+// takeOverFromRestatements gives fault the effects of the findings in list that restate it. If any of
+// these findings is an error, fault becomes one too.
+func takeOverFromRestatements(fault *finding.Finding, list []finding.Finding) {
+	for i := range list {
+		f := &list[i]
+		if !restatesLabFault(f, *fault.Broker) {
 			continue
 		}
-		fault := faultByBroker[*f.Broker]
-		newCauseIDs[causeIDOf(&f)] = causeIDOf(fault)
+
+		reattributeEffects(list, causeIDOf(f), labFailureCauseID(fault))
 		if f.Severity == finding.SeverityError {
 			fault.Severity = finding.SeverityError
 		}
 	}
+}
 
+// reattributeEffects moves the findings in list from one root cause to another.
+func reattributeEffects(list []finding.Finding, oldCauseID, newCauseID string) {
 	for i := range list {
-		if id := newCauseIDs[list[i].Because]; id != "" {
-			list[i].Because = id
+		if list[i].Because == oldCauseID {
+			list[i].Because = newCauseID
 		}
 	}
-	return slices.DeleteFunc(list, restatesFault)
 }
