@@ -14,73 +14,80 @@ const maxAlternativeRemedies = maxRemediesPerGroup - 1
 
 // alternativesTo returns a few of the findings' remedies that may be used instead of chosen.
 func alternativesTo(chosen *finding.Remedy, findings []*finding.Finding) []finding.Remedy {
-	// Cancelling a reassignment to a dead broker is always worth offering. It takes seconds, whereas
-	// the broker may not be back for a long time.
-	cancellations := cancellationsBesides(chosen, findings)
-
-	// Nothing else is needed if chosen is known to work and doesn't have to wait for new replicas,
-	// or if it comes with a fallback of its own.
-	isQuickFix := chosen.Tested && chosen.Kind != AddReplicas
-	if isQuickFix || chosen.Else != nil {
-		return cancellations
+	// Even a dependable remedy may have to wait long for a dead broker, whereas cancelling a reassignment
+	// to that broker takes seconds.
+	bestCancellations := fewestRemedies(withOnlyCancellations(findings, chosen)).remedies
+	if isDependableRemedy(chosen) {
+		return bestCancellations
 	}
 
+	// Otherwise the cancellations compete for room with the other remedies, least harmful first.
 	var alternatives []finding.Remedy
-	for _, r := range distinctRemedies(findings) { // least harmful first
-		// Lowering min.insync.replicas may exceed the limit by one. It sorts after the remedies that
-		// preserve durability, but it is the only one that helps at once.
-		limit := maxAlternativeRemedies
-		if r.Kind == LowerMinISR {
-			limit++
+	for _, r := range remediesByHarm(findings) {
+		hasRoom := len(alternatives) < alternativesLimitFor(&r)
+		if hasRoom && isAlternativeTo(&r, chosen) && !isInferiorCancellation(&r, bestCancellations) {
+			alternatives = append(alternatives, r)
 		}
-		if len(alternatives) >= limit {
-			continue
-		}
-
-		if makesRedundant(chosen, &r) || onlyInspects(&r) || isRetirement(r) {
-			continue
-		}
-		if isSupersededCancellation(&r, cancellations) {
-			continue
-		}
-		alternatives = append(alternatives, r)
 	}
 	return alternatives
 }
 
-// cancellationsBesides returns a few remedies that cancel the findings' reassignments to dead brokers,
-// unless chosen makes them redundant. It prefers those that cancel several reassignments at once.
-func cancellationsBesides(chosen *finding.Remedy, findings []*finding.Finding) []finding.Remedy {
-	// fewestRemedies picks from the findings' remedies, so give it copies that have only the cancellations.
+// isDependableRemedy reports whether r is known to work without waiting for new replicas, or comes with a
+// fallback of its own.
+func isDependableRemedy(r *finding.Remedy) bool {
+	hasFallback := r.Else != nil
+	return hasFallback || (r.Tested && r.Kind != AddReplicas)
+}
+
+// alternativesLimitFor returns how many alternatives there may be once r is added. Lowering min.insync.replicas
+// gets an extra place: it sorts after the remedies that preserve durability, but only it helps at once.
+func alternativesLimitFor(r *finding.Remedy) int {
+	if r.Kind == LowerMinISR {
+		return maxAlternativeRemedies + 1
+	}
+	return maxAlternativeRemedies
+}
+
+// isAlternativeTo reports whether r offers another way out than chosen. Removing a broker for good doesn't
+// count, because the report shows it separately.
+func isAlternativeTo(r, chosen *finding.Remedy) bool {
+	return !makesRedundant(chosen, r) && goesBeyondLooking(r) && r.Kind != RetireBroker
+}
+
+// goesBeyondLooking reports whether any of r's steps does more than tell the operator to look at something.
+func goesBeyondLooking(r *finding.Remedy) bool {
+	return slices.ContainsFunc(r.Order, func(step finding.Action) bool { return step.Kind != finding.ActionLook })
+}
+
+// withOnlyCancellations returns copies of the findings about reassignments to dead brokers. Each keeps only the
+// remedies that cancel its reassignment and that chosen doesn't make redundant. A finding with none is left out.
+func withOnlyCancellations(findings []*finding.Finding, chosen *finding.Remedy) []*finding.Finding {
 	var cancellable []*finding.Finding
 	for _, f := range findings {
 		if !f.Is(ReassignmentTargetMissing) {
 			continue
 		}
 
-		copied := *f
-		copied.Remedies = slices.DeleteFunc(slices.Clone(f.Remedies), func(r finding.Remedy) bool {
-			return r.Kind != CancelMove || makesRedundant(chosen, &r)
-		})
-		if len(copied.Remedies) > 0 {
+		var cancellations []finding.Remedy
+		for i := range f.Remedies {
+			if r := &f.Remedies[i]; r.Kind == CancelMove && !makesRedundant(chosen, r) {
+				cancellations = append(cancellations, *r)
+			}
+		}
+		if len(cancellations) > 0 {
+			copied := *f
+			copied.Remedies = cancellations
 			cancellable = append(cancellable, &copied)
 		}
 	}
-
-	cancellations, _ := fewestRemedies(cancellable)
-	return cancellations
+	return cancellable
 }
 
-// isSupersededCancellation reports whether r cancels a reassignment, but other cancellations are
-// preferred to it. Typically r is for a single partition, and they are for several.
-func isSupersededCancellation(r *finding.Remedy, preferred []finding.Remedy) bool {
-	if r.Kind != CancelMove || len(preferred) == 0 {
+// isInferiorCancellation reports whether r cancels a reassignment, but other cancellations were found to be
+// the best. Typically r is for a single partition, and they are for several.
+func isInferiorCancellation(r *finding.Remedy, best []finding.Remedy) bool {
+	if r.Kind != CancelMove || len(best) == 0 {
 		return false
 	}
-	return !slices.ContainsFunc(preferred, func(other finding.Remedy) bool { return other.ID() == r.ID() })
-}
-
-// onlyInspects reports whether r merely tells the operator to look at something.
-func onlyInspects(r *finding.Remedy) bool {
-	return !slices.ContainsFunc(r.Order, func(step finding.Action) bool { return step.Kind != finding.ActionLook })
+	return !slices.ContainsFunc(best, func(other finding.Remedy) bool { return other.ID() == r.ID() })
 }

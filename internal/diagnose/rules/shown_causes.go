@@ -33,7 +33,7 @@ func AddRemediesToCauses(e *finding.Explanation, related []finding.Finding) {
 
 	// Give the subject's unmatched findings to the first cause, so that their remedies are shown too.
 	for _, f := range findings {
-		if !matched[f] && f.About() == e.Subject {
+		if !matched[f] && hasMainSubject(f, e.Subject) {
 			findingsByCause[0] = append(findingsByCause[0], f)
 		}
 	}
@@ -41,7 +41,7 @@ func AddRemediesToCauses(e *finding.Explanation, related []finding.Finding) {
 	for i := range e.Causes {
 		cause := &e.Causes[i]
 		borrowed := remediesToBorrow(findingsByCause[i], e.Subject)
-		remedies := withoutDuplicateRemedies(slices.Concat(borrowed, cause.Remedies))
+		remedies := distinctRemedies(borrowed, cause.Remedies)
 		SortRemedies(remedies)
 		cause.Remedies = append(remedies, unsimulatedFallbacks(remedies)...)
 	}
@@ -57,25 +57,29 @@ func findingsThatHaveRemedies(list []finding.Finding) []*finding.Finding {
 	return found
 }
 
-// findingsUnderlying returns the findings that underlie a cause in the explanation of subject.
+// hasMainSubject reports whether f is about exactly this subject. It is stricter than isAbout, for which a
+// finding about a partition is also about its topic.
+func hasMainSubject(f *finding.Finding, subject model.Subject) bool { return f.About() == subject }
+
+// findingsUnderlying returns the findings that a cause in the explanation of subject sums up, restates or
+// is waiting for.
+//
+// A cause may be more specific than any finding, such as the reason why a partition is offline. It then
+// restates none, and takes the subject's findings that it explains instead.
 func findingsUnderlying(cause *finding.Cause, findings []*finding.Finding, subject model.Subject) []*finding.Finding {
 	candidates := slices.DeleteFunc(slices.Clone(findings), func(f *finding.Finding) bool {
 		return isOfOtherPartition(f, cause)
 	})
-	hasOwnFinding := slices.ContainsFunc(candidates, func(f *finding.Finding) bool {
-		return isSameProblemAsCause(f, cause)
-	})
+	restatesNone := !slices.ContainsFunc(candidates, func(f *finding.Finding) bool { return causeRestates(cause, f) })
 
-	underlies := func(f *finding.Finding) bool {
-		// A cause may be more specific than any finding, such as the reason why a partition is offline.
-		// It then takes the subject's findings that it explains.
-		if !hasOwnFinding && isAbout(f, subject) && Explains(cause, f) {
-			return true
+	var underlying []*finding.Finding
+	for _, f := range candidates {
+		takenInstead := restatesNone && isAbout(f, subject) && Explains(cause, f)
+		if takenInstead || causeSumsUp(cause, f) || causeRestates(cause, f) || causeWaitsFor(cause, f) {
+			underlying = append(underlying, f)
 		}
-		summarizedByCause := f.Is(summarizedKinds[cause.Kind]...)
-		return summarizedByCause || isSameProblemAsCause(f, cause) || isBlockerOfCause(f, cause)
 	}
-	return slices.DeleteFunc(candidates, func(f *finding.Finding) bool { return !underlies(f) })
+	return underlying
 }
 
 // isOfOtherPartition reports whether the cause is limited to certain partitions and f is about another.
@@ -83,27 +87,29 @@ func isOfOtherPartition(f *finding.Finding, cause *finding.Cause) bool {
 	if cause.Partitions == nil || f.Partition == "" {
 		return false
 	}
-	_, found := slices.BinarySearch(cause.Partitions, partitionOf(f).Partition)
+	_, found := slices.BinarySearch(cause.Partitions, partitionOf(f).Partition) // they are in ascending order
 	return !found
 }
 
-// remediesToBorrow returns the findings' remedies. A subject such as a topic can have findings for many
-// partitions, and of their remedies it returns only the best few.
+// remediesToBorrow returns the findings' remedies. A subject such as a topic or a broker can have findings
+// for many partitions, and of their remedies it returns only the best few.
 func remediesToBorrow(findings []*finding.Finding, subject model.Subject) []finding.Remedy {
 	var remedies []finding.Remedy
 	var partitionFindings []*finding.Finding
 	for _, f := range findings {
-		// A partition or a replica has too few findings to need a selection.
-		isAboutSubject := f.About() == subject || subject.Kind == model.ReplicaSubject
-		if f.Partition != "" && !isAboutSubject {
+		if isAboutOneOfManyPartitions(f, subject) {
 			partitionFindings = append(partitionFindings, f)
 		} else {
 			remedies = append(remedies, f.Remedies...)
 		}
 	}
+	return append(remedies, fewestRemedies(partitionFindings).remedies...)
+}
 
-	bestFew, _ := fewestRemedies(partitionFindings)
-	return append(remedies, bestFew...)
+// isAboutOneOfManyPartitions reports whether f is about a partition, and subject is neither that partition nor a
+// single replica.
+func isAboutOneOfManyPartitions(f *finding.Finding, subject model.Subject) bool {
+	return f.Partition != "" && !hasMainSubject(f, subject) && subject.Kind != model.ReplicaSubject
 }
 
 // unsimulatedFallbacks returns the fallbacks (Remedy.Else) of the remedies that weren't simulated.

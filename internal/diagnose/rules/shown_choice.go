@@ -11,6 +11,8 @@ import (
 // The report groups its findings into paragraphs, each usually a root cause and its effects. Each
 // paragraph shows a few remedies that together help the most findings. A remedy that an earlier
 // paragraph already shows is replaced by a reference to that paragraph.
+//
+// A finding lists its best remedy first. Its Remedies are nil if it has none.
 
 // A choice holds the remedies selected for one paragraph of an audit report.
 type choice struct {
@@ -23,7 +25,8 @@ type choice struct {
 
 	// shownEarlierIn is an earlier paragraph that shows a remedy that is needed here too, or nil.
 	shownEarlierIn *paragraph
-	// justAbove is set if any paragraphs between shownEarlierIn and this one merely refer back as well.
+	// justAbove is set if "see above" can only mean shownEarlierIn, because every paragraph in
+	// between only refers back too.
 	justAbove bool
 }
 
@@ -32,9 +35,7 @@ func chooseReportRemedies(paragraphs []*paragraph) []choice {
 	choices := make([]choice, 0, len(paragraphs))
 	retirementShown := false
 	for _, p := range paragraphs {
-		c := p.chooseOwnRemedies()
-		c.referToEarlier(choices)
-
+		c := p.chooseOwnRemedies().withoutRepeating(choices)
 		if !retirementShown {
 			c.retirement = p.retirementRemedy()
 			retirementShown = c.retirement != nil
@@ -47,9 +48,9 @@ func chooseReportRemedies(paragraphs []*paragraph) []choice {
 // chooseOwnRemedies selects the remedies for p without regard to the other paragraphs.
 func (p *paragraph) chooseOwnRemedies() choice {
 	findings := p.findingsWorthFixing()
+	cover := fewestRemedies(p.withoutRiskyEffects(findings))
 
-	c := choice{paragraph: p}
-	c.needed, c.uncoveredCount = fewestRemedies(p.withoutRiskyEffects(findings))
+	c := choice{paragraph: p, needed: cover.remedies, uncoveredCount: cover.uncoveredCount}
 	if len(c.needed) == 1 {
 		c.alternatives = alternativesTo(&c.needed[0], findings)
 	}
@@ -73,32 +74,34 @@ func (p *paragraph) findingsWorthFixing() []*finding.Finding {
 	return worthFixing
 }
 
-// hasHarmlessFix reports whether f's best remedy is both useful and harmless.
+// hasHarmlessFix reports whether f's best remedy is useful, does no harm and undoes none of the operator's work.
 func hasHarmlessFix(f *finding.Finding) bool {
 	best := &f.Remedies[0]
+	if best.Worst() > finding.Harmless || best.Retreat {
+		return false
+	}
 
 	// A remedy normally proves useful by fixing the problem in a simulation. Nothing is simulated for
 	// pasted tool output, so the routine kinds count as useful anyway.
 	isRoutine := best.Kind == ElectPreferred || best.Kind == BalanceLeaders || best.Kind == StartBroker
-	isUseful := f.Remedies.Fixes() != nil || isRoutine
-
-	isHarmless := isSafeRemedy(best) && best.Worst() <= finding.Harmless
-	return isUseful && isHarmless
+	return isRoutine || len(f.Remedies.Fixes()) > 0
 }
 
-// withoutRiskyEffects returns findings without the effects whose best remedy is unsafe or hasn't worked
-// in a simulation. The operator should fix p's root cause before resorting to those. If the root
-// cause has no remedy, all findings are kept.
+// withoutRiskyEffects returns findings without the effects whose best remedy is risky. The operator
+// should fix p's root cause before resorting to those. If the root cause has no remedy, all findings are kept.
 func (p *paragraph) withoutRiskyEffects(findings []*finding.Finding) []*finding.Finding {
 	if p.cause == nil || p.cause.Remedies == nil {
 		return findings
 	}
 	return slices.DeleteFunc(slices.Clone(findings), func(f *finding.Finding) bool {
 		best := &f.Remedies[0]
-		isRisky := !isSafeRemedy(best) || !best.Simulated
-		return f != p.cause && isRisky
+		return f != p.cause && isRiskyRemedy(best)
 	})
 }
+
+// isRiskyRemedy reports whether r hasn't worked in a simulation, may lose records, or is a retreat, which
+// lowers durability or undoes the operator's work.
+func isRiskyRemedy(r *finding.Remedy) bool { return !r.Simulated || !isSafeRemedy(r) }
 
 // retirementRemedy returns the root cause's remedy that removes a broker for good, or nil.
 func (p *paragraph) retirementRemedy() *finding.Remedy {
@@ -111,37 +114,40 @@ func (p *paragraph) retirementRemedy() *finding.Remedy {
 	return nil
 }
 
-// referToEarlier removes from c the remedies that the earlier choices already show. If any of them
-// is needed, c refers to the paragraph that shows the first such remedy.
-func (c *choice) referToEarlier(earlier []choice) {
-	shownAt := func(r finding.Remedy) int {
-		return slices.IndexFunc(earlier, func(other choice) bool { return other.covers(r) })
-	}
+// withoutRepeating returns c without the remedies that the earlier choices already show. If any of them
+// is needed, the result refers to the paragraph that shows the first such remedy.
+func (c choice) withoutRepeating(earlier []choice) choice {
 	for _, r := range c.needed {
-		if i := shownAt(r); i >= 0 {
+		if i := firstChoiceShowing(earlier, &r); i >= 0 {
+			between := earlier[i+1:]
 			c.shownEarlierIn = earlier[i].paragraph
-			c.justAbove = allMerelyReferBack(earlier[i+1:])
+			c.justAbove = allOnlyReferBack(between)
 			break
 		}
 	}
 
-	isShown := func(r finding.Remedy) bool { return shownAt(r) >= 0 }
+	isShown := func(r finding.Remedy) bool { return firstChoiceShowing(earlier, &r) >= 0 }
 	c.needed = slices.DeleteFunc(c.needed, isShown)
 	c.alternatives = slices.DeleteFunc(c.alternatives, isShown)
+	return c
 }
 
-// covers reports whether c already shows r, or a remedy that makes r redundant.
-func (c choice) covers(r finding.Remedy) bool {
-	covering := func(shown finding.Remedy) bool {
-		// The command for a znode edit can run only once, so r must not repeat it as its first step.
-		repeatsEdit := shown.Kind == EditZnode && extendsRemedy(&r, &shown)
-		return repeatsEdit || makesRedundant(&shown, &r)
-	}
-	return slices.ContainsFunc(c.needed, covering) || slices.ContainsFunc(c.alternatives, covering)
+// firstChoiceShowing returns the index of the first choice that shows r or a remedy that stands in for it, or -1.
+func firstChoiceShowing(choices []choice, r *finding.Remedy) int {
+	standsIn := func(shown finding.Remedy) bool { return repeatsZnodeEdit(r, &shown) || makesRedundant(&shown, r) }
+	return slices.IndexFunc(choices, func(c choice) bool {
+		return slices.ContainsFunc(c.needed, standsIn) || slices.ContainsFunc(c.alternatives, standsIn)
+	})
 }
 
-// allMerelyReferBack reports whether each choice refers to an earlier paragraph and needs no other remedy.
-func allMerelyReferBack(choices []choice) bool {
+// repeatsZnodeEdit reports whether shown edits a znode and r begins with the same edit. The command for
+// such an edit can run only once.
+func repeatsZnodeEdit(r, shown *finding.Remedy) bool {
+	return shown.Kind == EditZnode && extendsRemedy(r, shown)
+}
+
+// allOnlyReferBack reports whether each choice refers to an earlier paragraph and needs no other remedy.
+func allOnlyReferBack(choices []choice) bool {
 	for _, c := range choices {
 		if c.shownEarlierIn == nil || len(c.needed) > 0 {
 			return false

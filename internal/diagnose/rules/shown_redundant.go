@@ -19,7 +19,7 @@ func makesRedundant(r, other *finding.Remedy) bool {
 		return true
 	case remedyOnlySavesLogs(other):
 		return hasActionsOf(r, other)
-	case awaitedBrokers(r) != nil && awaitedBrokers(other) != nil:
+	case onlyAwaitsCatchUp(r) && onlyAwaitsCatchUp(other):
 		return awaitsAllBrokersOf(r, other)
 	case remedyOnlyStartsBrokers(r) && remedyOnlyStartsBrokers(other):
 		noMoreHarmful := r.Worst() <= other.Worst()
@@ -37,6 +37,9 @@ func isSafeRemedy(r *finding.Remedy) bool { return r.Worst() < finding.LosesReco
 func remedyOnlySavesLogs(r *finding.Remedy) bool {
 	return len(r.Order) == 1 && r.Order[0].Kind == finding.ActionSaveLogs
 }
+
+// onlyAwaitsCatchUp reports whether r simply waits for the replicas on some brokers to catch up.
+func onlyAwaitsCatchUp(r *finding.Remedy) bool { return awaitedBrokers(r) != nil }
 
 // awaitedBrokers returns the brokers that r waits for, if r simply waits for replicas to catch up.
 // Otherwise it returns nil.

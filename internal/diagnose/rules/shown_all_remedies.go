@@ -11,55 +11,59 @@ import (
 // AllRemedies returns the distinct remedies for all errors and warnings among the given findings. Each
 // remedy lists its steps and any data loss in full. The remedies that WriteFindings prints come
 // first, in the same order. The rest follow from least to most harmful. The result is never nil.
-func AllRemedies(list []finding.Finding) []finding.Remedy {
+func AllRemedies(findings []finding.Finding) []finding.Remedy {
 	// Group the findings as the report does, into one paragraph for each root cause.
-	report := mergeDeadBrokers(paragraphs(list))
+	report := mergeDeadBrokers(paragraphs(findings))
 	report = slices.DeleteFunc(report, func(p *paragraph) bool { return p.severity == finding.SeverityInfo })
 
+	expanded := []finding.Remedy{}
+	for _, r := range distinctRemedies(remediesPrintedIn(report), remediesAvailableIn(report)) {
+		expanded = append(expanded, expandedRemedy(r))
+	}
+	return expanded
+}
+
+// remediesPrintedIn returns the needed and alternative remedies that the report prints, in its order.
+func remediesPrintedIn(report []*paragraph) []finding.Remedy {
 	var printed []finding.Remedy
 	for _, chosen := range chooseReportRemedies(report) {
 		printed = append(printed, chosen.needed...)
 		printed = append(printed, chosen.alternatives...)
 	}
+	return printed
+}
 
+// remediesAvailableIn returns all the remedies of the report's findings, least harmful first.
+func remediesAvailableIn(report []*paragraph) []finding.Remedy {
 	var findings []*finding.Finding
 	for _, p := range report {
 		findings = append(findings, p.findingsWorthFixing()...)
 	}
-	printedFirst := append(printed, distinctRemedies(findings)...)
+	return remediesByHarm(findings)
+}
 
-	remedies := []finding.Remedy{}
-	for _, r := range withoutDuplicateRemedies(printedFirst) {
-		remedies = append(remedies, expandedRemedy(r))
+// remediesByHarm returns the findings' distinct remedies, least harmful first.
+func remediesByHarm(findings []*finding.Finding) []finding.Remedy {
+	lists := make([][]finding.Remedy, len(findings))
+	for i, f := range findings {
+		lists[i] = f.Remedies
 	}
+
+	remedies := distinctRemedies(lists...)
+	SortRemedies(remedies)
 	return remedies
 }
 
-// distinctRemedies returns the findings' remedies without duplicates, least harmful first.
-func distinctRemedies(findings []*finding.Finding) []finding.Remedy {
-	// Thousands of findings may share one remedy, so skip the duplicates instead of copying them.
-	var list []finding.Remedy
-	seen := map[finding.RemedyKey]bool{}
-	for _, f := range findings {
-		for i := range f.Remedies {
-			if r := &f.Remedies[i]; !seen[r.ID()] {
-				seen[r.ID()] = true
-				list = append(list, *r)
-			}
-		}
-	}
-	SortRemedies(list)
-	return list
-}
-
-// withoutDuplicateRemedies returns a copy of list that has only the first occurrence of each remedy.
-func withoutDuplicateRemedies(list []finding.Remedy) []finding.Remedy {
+// distinctRemedies concatenates the lists, keeping only the first occurrence of each remedy.
+func distinctRemedies(lists ...[]finding.Remedy) []finding.Remedy {
 	var distinct []finding.Remedy
 	seen := map[finding.RemedyKey]bool{}
-	for _, r := range list {
-		if !seen[r.ID()] {
-			seen[r.ID()] = true
-			distinct = append(distinct, r)
+	for _, list := range lists {
+		for i := range list {
+			if r := &list[i]; !seen[r.ID()] {
+				seen[r.ID()] = true
+				distinct = append(distinct, *r)
+			}
 		}
 	}
 	return distinct
