@@ -31,7 +31,7 @@ const (
 	but     link = ", but "
 	and     link = ", and "
 	however link = ". However, "
-	besides link = ". Also, "
+	also    link = ". Also, "
 )
 
 // noOpening is the zero opening. It means that the subject doesn't exist or, from a function
@@ -59,7 +59,14 @@ func (o opening) linkedBy(l link) opening {
 	return o
 }
 
+// standingAlone returns a copy of o that no cause will follow.
+func (o opening) standingAlone() opening {
+	o.link = noLink
+	return o
+}
+
 // openingFromCauses returns an opening that calls the subject healthy unless a blocking cause has been added.
+// It has no link, because its statement may quote a cause itself.
 func (e *explanationBuilder) openingFromCauses(statement string) opening {
 	if e.hasBlockingCause() {
 		return opening{healthy: state.No, statement: statement}
@@ -70,5 +77,7 @@ func (e *explanationBuilder) openingFromCauses(statement string) opening {
 // hasBlockingCause reports whether any cause added so far is enough by itself to make the subject
 // unavailable or stuck.
 func (e *explanationBuilder) hasBlockingCause() bool {
-	return slices.ContainsFunc(e.Causes, func(c finding.Cause) bool { return c.Blocking })
+	return slices.ContainsFunc(e.Causes, causeIsBlocking)
 }
+
+func causeIsBlocking(cause finding.Cause) bool { return cause.Blocking }

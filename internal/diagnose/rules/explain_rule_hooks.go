@@ -53,7 +53,7 @@ func markBlockingAndCiteController(e *explanationBuilder, _ *finding.Finding, ca
 
 // citeReassignmentRequest cites the reassignment request as the only evidence.
 func citeReassignmentRequest(e *explanationBuilder, _ *finding.Finding, cause *finding.Cause) {
-	cause.Evidence = []finding.Evidence{e.citeZnode(znode.ReassignPartitionsPath, "a reassignment request", "")}
+	cause.Evidence = []finding.Evidence{e.citeZnodeAs(znode.ReassignPartitionsPath, "a reassignment request")}
 }
 
 // citeLogEndOffsets cites the log end offsets of tp's replicas as the only evidence.
@@ -101,7 +101,7 @@ func (e *explanationBuilder) explainStuckHighWatermark(f *finding.Finding, cause
 
 // explainPendingElection completes the cause for a preferred election that hasn't been carried out.
 func (e *explanationBuilder) explainPendingElection(f *finding.Finding, cause *finding.Cause) {
-	cause.Evidence = []finding.Evidence{e.citeZnode(f.Path, "a preferred election request", "")}
+	cause.Evidence = []finding.Evidence{e.citeZnodeAs(f.Path, "a preferred election request")}
 
 	// The election fails if it includes a partition that never had a leader, and so does a controller's startup.
 	if tp, found := e.neverLedInElection(); found {

@@ -112,7 +112,7 @@ func (e *explanationBuilder) logDirNotificationCauses(name string) []finding.Cau
 		}
 		description := fmt.Sprintf(
 			"broker %d reported a failed log directory, which may hold one of the topic's replicas", id)
-		znode := e.citeZnode(notification.path, fmt.Sprintf("an unread notification from broker %d", id), "")
+		znode := e.citeZnodeAs(notification.path, fmt.Sprintf("an unread notification from broker %d", id))
 		causes = append(causes, finding.Cause{
 			Kind:     string(LogDirFailureNotified),
 			Text:     description,
