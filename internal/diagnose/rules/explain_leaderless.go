@@ -13,39 +13,58 @@ import (
 //	orders-0 is offline: its only in-sync replica is on broker 2, which is down
 //
 // Each reason for that has a keyword, such as state.NoLiveIsrMember, and several usually apply at once.
-// Each keyword becomes a cause. The most fundamental one comes first, and the answer quotes it.
+// Each keyword becomes a cause with that keyword as its Kind. The most fundamental one comes first, and the
+// answer quotes it.
 
-// explainLeaderlessPartition adds the causes for a partition without a leader, and returns the answer's
-// opening sentence. The partition has at least one keyword, unless its state is OnlinePartition.
+// explainLeaderlessPartition sets the keywords and causes for a partition without a leader, and returns the
+// answer's opening sentence. The partition must have a keyword, or else be in the state OnlinePartition.
 func (e *explanationBuilder) explainLeaderlessPartition(tp model.TopicPartition, p *model.Partition) opening {
-	e.Why = e.offlineKeywords(tp)
-	for _, keyword := range keywordsByPrecedence {
-		if slices.Contains(e.Why, keyword) {
-			cause := e.offlineKeywordCause(tp, p, keyword)
-			// Text output omits an implied cause, so the first one is never marked.
-			cause.Implied = len(e.Causes) > 0 && isImpliedKeyword(keyword, p, e.Why)
-			e.Causes = append(e.Causes, cause)
-		}
-	}
-
-	// The controller may consider the partition online although it has no leader and ISR at all.
-	if p.State == model.OnlinePartition {
-		e.Why = append(e.Why, state.NoStateZnode)
-		e.Causes = append(e.Causes, e.staleOnlineStateCause(tp))
-	}
-
-	// A warning that records are about to be lost comes right after the main cause.
-	if warning := First(e.Problems, UncleanElectionImminent); warning != nil {
-		e.Causes = slices.Insert(e.Causes, 1, e.causeFromFinding(warning))
-	}
-	e.Causes = slices.Concat(e.Causes, e.coordinatorCauses(tp), e.controllerCauses())
-
-	mainCause := &e.Causes[0]
+	keywords, causes := e.leaderlessKeywordsAndCauses(tp, p)
+	mainCause := causes[0]
 	mainCause.Text = e.withOfflineReasons(mainCause.Kind, mainCause.Text, tp, p)
+
+	e.Why = keywords
+	e.Causes = slices.Concat(
+		[]finding.Cause{mainCause},
+		e.imminentUncleanElectionCauses(),
+		causes[1:],
+		e.coordinatorCauses(tp),
+		e.controllerCauses(),
+	)
+
 	if p.State == model.NewPartition {
 		return unhealthyOpening("%s has no leader: %s", tp, mainCause.Text)
 	}
 	return unhealthyOpening("%s is offline: %s", tp, mainCause.Text)
+}
+
+// leaderlessKeywordsAndCauses returns the partition's keywords, and a cause for each in order of precedence.
+func (e *explanationBuilder) leaderlessKeywordsAndCauses(
+	tp model.TopicPartition, p *model.Partition,
+) (keywords []string, causes []finding.Cause) {
+	// The controller may consider the partition online although it has no leader and ISR at all.
+	if p.State == model.OnlinePartition {
+		return []string{state.NoStateZnode}, []finding.Cause{e.staleOnlineStateCause(tp)}
+	}
+
+	keywords = e.offlineKeywords(tp)
+	for _, keyword := range keywordsByPrecedence {
+		if slices.Contains(keywords, keyword) {
+			cause := e.offlineKeywordCause(tp, p, keyword)
+			// Text output omits an implied cause, so the first one is never marked.
+			cause.Implied = len(causes) > 0 && isImpliedKeyword(keyword, p, keywords)
+			causes = append(causes, cause)
+		}
+	}
+	return keywords, causes
+}
+
+// imminentUncleanElectionCauses returns a warning if an unclean election is about to lose records, or else nil.
+func (e *explanationBuilder) imminentUncleanElectionCauses() []finding.Cause {
+	if f := First(e.Problems, UncleanElectionImminent); f != nil {
+		return []finding.Cause{e.causeFromFinding(f)}
+	}
+	return nil
 }
 
 // offlineKeywordCause returns the cause for one keyword. If that is the deletion of the partition's topic, the
@@ -98,8 +117,7 @@ func (e *explanationBuilder) staleOnlineStateCause(tp model.TopicPartition) find
 func (e *explanationBuilder) withOfflineReasons(
 	keyword, causeText string, tp model.TopicPartition, p *model.Partition,
 ) string {
-	// The text for NoLiveIsrMember has its own reason if the ISR's brokers are all unregistered, or if a
-	// registration is unparsable.
+	// The text for NoLiveIsrMember lacks a reason if unregistered brokers don't account for the whole ISR.
 	lacksReason := keyword == state.NoLiveReplica ||
 		keyword == state.LeaderNotLive ||
 		(keyword == state.NoLiveIsrMember && e.isrHasRegisteredBroker(p.ISR()))
