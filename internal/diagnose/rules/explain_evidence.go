@@ -76,3 +76,8 @@ func (e *explanationBuilder) citeZnodeAs(path, summary string) finding.Evidence 
 func (e *explanationBuilder) citeTopicAs(topic, summary string) finding.Evidence {
 	return e.citeTopic(topic, summary, "")
 }
+
+// citeMissingZnode cites a znode that is expected to be missing, and says what its absence means.
+func (e *explanationBuilder) citeMissingZnode(path, meaning string) finding.Evidence {
+	return e.citeZnode(path, "", meaning)
+}
