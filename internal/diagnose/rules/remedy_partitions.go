@@ -12,12 +12,13 @@ import (
 // intact. There are three cases:
 //
 //   - An in-sync replica is up, so the controller only has to elect it (promptCleanElection).
-//   - None of the replicas is in the ISR, so the operator has to rewrite the ISR (forceElection).
+//   - None of the replicas is in the ISR, so the operator has to rewrite the ISR (see needsISRRewrite).
 //   - Only out-of-sync replicas are up, so it takes an unclean election (proposeUncleanElections).
 //
-// The last two may lose records.
+// The last two may lose records. forceElection is the entry point for the first two.
 
-// forceElection returns last-resort plans for electing a leader of tp, other than an unclean election.
+// forceElection returns the plans that prompt a clean election for tp or rewrite its ISR, whichever it
+// needs. It returns nil if neither would help.
 func (rp *remedyPlanner) forceElection(tp model.TopicPartition, p *model.Partition) []Plan {
 	// A partition without a state znode needs statelessPartitionRemedies or createState instead.
 	if rp.hasLogsWithoutState(tp) || rp.znodes.IsAdded(tp) {
@@ -26,10 +27,7 @@ func (rp *remedyPlanner) forceElection(tp model.TopicPartition, p *model.Partiti
 	if rp.hasOnlineCleanCandidate(tp) {
 		return rp.promptCleanElection(tp)
 	}
-
-	// With none of its replicas in the ISR, starting a broker can't lead to a clean election either.
-	noReplicaInISR := p.Leadership != nil && len(rp.cleanElectionCandidates(p)) == 0
-	if !noReplicaInISR || len(p.Assignment.Replicas) <= 1 {
+	if !rp.needsISRRewrite(p) {
 		return nil
 	}
 
@@ -40,13 +38,17 @@ func (rp *remedyPlanner) forceElection(tp model.TopicPartition, p *model.Partiti
 	return []Plan{sequence(setISR, moveController()).withRecordLossIn([]model.TopicPartition{tp}, warning)}
 }
 
+// needsISRRewrite reports whether p has several replicas and none of them is in its ISR, so that not
+// even starting a broker can lead to a clean election.
+func (rp *remedyPlanner) needsISRRewrite(p *model.Partition) bool {
+	return p.Leadership != nil && len(rp.cleanElectionCandidates(p)) == 0 && len(p.Assignment.Replicas) > 1
+}
+
 // promptCleanElection returns plans that get the controller to elect a leader for tp, which has a
 // live in-sync replica.
 func (rp *remedyPlanner) promptCleanElection(tp model.TopicPartition) []Plan {
-	statePath := znode.TopicPartitionStatePath(tp)
-	aclMayBlockController := rp.znodes.Writers(statePath) != nil || rp.unverifiedStateWriters(tp) != nil
-	if aclMayBlockController {
-		return []Plan{sequence(rp.openToBrokers(statePath), moveController())}
+	if rp.stateACLMayExcludeController(tp) {
+		return []Plan{sequence(rp.openToBrokers(znode.TopicPartitionStatePath(tp)), moveController())}
 	}
 
 	// One topic's invalid config can make the controller's elections fail for other topics too.
@@ -60,6 +62,13 @@ func (rp *remedyPlanner) promptCleanElection(tp model.TopicPartition) []Plan {
 	}
 
 	return rp.restartAnyBroker("so that the controller elects leaders")
+}
+
+// stateACLMayExcludeController reports whether the ACL of tp's state znode may deny the controller's writes.
+func (rp *remedyPlanner) stateACLMayExcludeController(tp model.TopicPartition) bool {
+	excludesController := rp.znodes.Writers(znode.TopicPartitionStatePath(tp)) != nil
+	mayExcludeController := rp.unverifiedStateWriters(tp) != nil
+	return excludesController || mayExcludeController
 }
 
 // restartAnyBroker returns a plan that restarts the first live broker other than the controller. Use it
@@ -101,7 +110,8 @@ func proposeUncleanElections(rp *remedyPlanner, findings []*finding.Finding) []P
 		noOthersOffline := len(partitions) == rp.view.OfflinePartitionCount
 		return []Proposal{{Plan: rp.electBestReplicas(partitions, noOthersOffline), LastResort: true}}
 	}
-	return perPartition((*remedyPlanner).uncleanElectionPlans)(rp, eligible)
+	proposeForEach := perPartition((*remedyPlanner).uncleanElectionPlans)
+	return proposeForEach(rp, eligible)
 }
 
 // needsUnclean reports whether tp is offline and has online replicas, none of which is in sync.
@@ -126,15 +136,14 @@ func (rp *remedyPlanner) uncleanElectionPlans(tp model.TopicPartition, _ *model.
 // electFirstOnlineReplica returns a plan for a plain unclean election of tp, such as "run an unclean
 // election for orders-0 to make broker 2 the leader".
 func (rp *remedyPlanner) electFirstOnlineReplica(tp model.TopicPartition) Plan {
-	const noOthersOffline = false // it only shortens the command for many partitions
-	plan := rp.electUnclean([]model.TopicPartition{tp}, noOthersOffline)
+	plan := rp.electUnclean([]model.TopicPartition{tp}, false /* noOthersOffline */)
 	leader := rp.onlineReplicas(tp)[0]
 
 	// Before Kafka 2.4, the plan changes the topic's config instead of requesting an election.
 	if plan.Has(ElectUnclean) {
 		plan = plan.withTextAppended(" to make broker %d the leader", leader)
 	}
-	if noRecordsAtRisk := plan.mayLoseRecords == nil; noRecordsAtRisk {
+	if len(plan.mayLoseRecords) == 0 {
 		note := fmt.Sprintf("broker %d has the only copy of %s, so electing it loses nothing", leader, tp)
 		plan = plan.withCaveat(note)
 	}

@@ -1,20 +1,16 @@
 package rules
 
 import (
-	"fmt"
-
 	"kstate/internal/diagnose/leaders"
 	"kstate/internal/util/text"
 	"kstate/model"
-	"kstate/model/command"
 	"kstate/model/finding"
 )
 
 // This file has the remedies for partitions that aren't led by their preferred replica. A preferred
 // leader election is the usual one, but three cases need more:
 //
-//   - A drain is unfinished. Draining a broker takes its leaderships away, by moving it to the end of
-//     the replica lists and then electing the preferred replicas.
+//   - A drain, which takes a broker's leaderships away, is unfinished.
 //   - The election would make the leadership less even.
 //   - The election would concentrate a topic, meaning that one broker would lead all its partitions.
 
@@ -56,7 +52,8 @@ func (rp *remedyPlanner) balanceInsteadOfElecting() []Proposal {
 		return []Proposal{{Plan: balance}}
 	}
 
-	// Only one of the proposals is shown, so the first must mention the other.
+	// Only one of the proposals is shown, so the first must mention the other. It reads "if you are
+	// draining broker 1, ...", to which the caveat's "if not" refers.
 	finish := rp.finishIfDraining(draining).withCaveat("if not, run kstate elect balance instead")
 	return []Proposal{{Plan: finish}, {Plan: balance}}
 }
@@ -90,44 +87,8 @@ func (rp *remedyPlanner) electWithoutConcentrating(findings []*finding.Finding) 
 	return sequence(steps...).withCaveat(reason).withoutSimulation()
 }
 
-// finishDrain returns the plan that completes a drain. If kstate knows of no replica list that the
-// drain has yet to reorder, an election is enough.
-func (rp *remedyPlanner) finishDrain() Plan {
-	var toDrainAgain []int32
-	for _, id := range sortedKeys(rp.facts.Drained) {
-		if rp.facts.Drained[id].Unreordered > 0 {
-			toDrainAgain = append(toDrainAgain, id)
-		}
-	}
-	if len(toDrainAgain) == 0 {
-		return rp.electAllPreferred().withTextAppended(" to finish the drain")
-	}
-
-	return planOf(action{
-		verb:              finding.ActionOther,
-		description:       fmt.Sprintf("drain %s again to finish the drain", model.NameBrokers(toDrainAgain)),
-		dashboardCommands: []command.Command{command.MoveLeaders{Goal: command.DrainLeaders, Brokers: toDrainAgain}},
-	}).withoutSimulation()
-}
-
-// finishIfDraining is finishDrain for brokers that only look as if they are being drained. kstate has
-// no record of their drain, so the plan leaves the decision to the operator.
-func (rp *remedyPlanner) finishIfDraining(brokers []int32) Plan {
-	return rp.finishDrain().withCondition("if you are draining " + model.NameBrokers(brokers))
-}
-
-// hasUnfinishedDrain reports whether kstate has a record of a drain that has not reached its goal.
-func (c *knownCluster) hasUnfinishedDrain() bool {
-	for _, drain := range c.facts.Drained {
-		if drain.IsUnfinished() {
-			return true
-		}
-	}
-	return false
-}
-
-// findConcentratedTopics reports which topics are currently led by several brokers but would be led
-// by only one after a preferred election.
+// findConcentratedTopics returns the set of topics that are led by several brokers but would be led
+// by only one after a preferred election. concentratedTopics caches the result.
 func (c *knownCluster) findConcentratedTopics() map[string]bool {
 	topics := map[string]bool{}
 	for t := range c.view.Topics() {
@@ -140,7 +101,9 @@ func (c *knownCluster) findConcentratedTopics() map[string]bool {
 		for _, p := range t.Partitions() {
 			currentLeaders[p.Leader()] = true
 		}
-		topics[t.Name] = len(currentLeaders) > 1
+		if len(currentLeaders) > 1 {
+			topics[t.Name] = true
+		}
 	}
 	return topics
 }

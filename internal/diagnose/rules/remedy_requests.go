@@ -25,15 +25,13 @@ func dropStaleReassignmentEntries(rp *remedyPlanner, findings []*finding.Finding
 	if rp.predatesKafka24() && rp.view.ReassigningCount() > 0 {
 		return []Proposal{{Plan: rp.abandonMoves()}}
 	}
-	request := &finding.Finding{Path: znode.ReassignPartitionsPath} // withdrawRequest reads only the path
-	withdraw := rp.withdrawRequest(request)[0]                      // and returns exactly one plan
-	return []Proposal{{Plan: withdraw}}
+	return groupWideProposals(rp.withdrawRequest(&finding.Finding{Path: znode.ReassignPartitionsPath}))
 }
 
 // reassignsRecreatedTopic reports whether an entry in /admin/reassign_partitions was meant for a topic
 // that has since been replaced by a new one with the same name.
 func (rp *remedyPlanner) reassignsRecreatedTopic() bool {
-	entries, _, _ := rp.readReassignmentRequest() // only the entries matter here
+	entries, _, _ := rp.readReassignmentRequest()
 	return slices.ContainsFunc(entries, func(e znode.PartitionReassignment) bool {
 		return rp.znodes.OutlivedByMoveRequest(e.TopicPartition)
 	})
@@ -48,8 +46,8 @@ func (rp *remedyPlanner) endElection(f *finding.Finding) []Plan {
 	return []Plan{waitStep("wait until the controller has finished and deleted the znode")}
 }
 
-// neverLedInElection returns a partition in the pending preferred election that has never had a
-// leader, and reports whether there is one. Such a partition makes the election fail and prevents a
+// neverLedInElection returns a partition that makes the pending preferred election fail, and reports
+// whether there is one. That is a requested partition that has never had a leader. It also prevents a
 // new controller from starting.
 func (rp *remedyPlanner) neverLedInElection() (model.TopicPartition, bool) {
 	requested, _, _ := rp.readElectionRequest()
