@@ -11,48 +11,46 @@ import (
 	"kstate/model/znode"
 )
 
-// This file plans the retirement of brokers, meaning their permanent removal after they have died.
-// A retirement repairs each partition of those brokers in one of two ways:
-//
-//   - If the partition has a replica on another broker, it is reassigned. It may need an unclean
-//     election first.
-//   - If it has no other replica, or its topic is being deleted, no reassignment can move it. Its
-//     assignment is edited in ZooKeeper instead.
-//
-// Most dead brokers do come back, so a retirement is listed after all other remedies.
+// This file plans the retirement of dead brokers, meaning their permanent removal. The type retirement
+// describes what that does to their partitions. Most dead brokers do come back, so a retirement is
+// listed after all other remedies.
 
 // retireBrokers is a Proposer that moves all replicas off dead brokers that won't come back. Its
 // plan isn't simulated, because a simulation covers only some topics. The "kstate reassign" command
 // runs its own test of the reassignments.
 func retireBrokers(rp *remedyPlanner, _ []*finding.Finding) []Proposal {
-	gone := rp.brokersToRetire()
-	if gone == nil {
+	dead := rp.brokersToRetire()
+	if len(dead) == 0 {
 		return nil
 	}
-	r := rp.retirementOf(gone)
-	if r.toEdit == nil && r.toReassign == nil {
+	r := rp.retirementOf(dead)
+	if len(r.toEdit) == 0 && len(r.toReassign) == 0 {
 		return nil
 	}
 
 	plan := sequence(
-		checkNotStarting(gone),
+		checkNotStarting(dead),
 		r.dataLossWarning(),
-		rp.removeFromAssignments(gone, topicsOf(r.toEdit)...),
+		rp.removeFromAssignments(dead, topicsOf(r.toEdit)...),
 		rp.electAndReassignAfterEdits(r),
-		rp.warnOfFewerReplicas(r.fewerReplicas),
+		rp.fewerReplicasWarning(r.fewerReplicas),
 	)
-	if len(gone) > 1 {
+	if len(dead) > 1 {
 		plan = plan.withCaveat("if any of them is coming back, start it first and check again")
 	}
-	plan = plan.withCondition(ifGoneForGood(gone)).withLowerRank().withoutSimulation()
+	plan = plan.withCondition(ifGoneForGood(dead)).withLowerRank().withoutSimulation()
+
+	// The plan is labelled by its purpose, which the kinds of its steps wouldn't convey.
 	return []Proposal{{Plan: plan, KindOverride: RetireBroker}}
 }
 
-// electAndReassignAfterEdits returns the part of a retirement that follows the edits in ZooKeeper.
+// electAndReassignAfterEdits returns the part of a retirement that follows the edits in ZooKeeper, or
+// a step that runs the audit again if that part can't be planned yet.
 func (rp *remedyPlanner) electAndReassignAfterEdits(r *retirement) Plan {
-	// If the elections cover every offline partition, their command needn't name each one.
-	coversAllOffline := len(r.unclean) == rp.view.OfflinePartitionCount
-	plan := sequence(rp.electBestReplicas(r.unclean, coversAllOffline), rp.reassignRetiredReplicas(r))
+	// These partitions are offline. If no others are, the election's command needn't name each one.
+	toElect := r.needingUncleanElection()
+	noOthersOffline := len(toElect) == rp.view.OfflinePartitionCount
+	plan := sequence(rp.electBestReplicas(toElect, noOthersOffline), rp.reassignRetiredReplicas(r))
 
 	// Every write is computed from the znodes as they are now, so a second write to a topic's znode
 	// would undo the first. In that case, leave this part to the next audit.
@@ -68,7 +66,8 @@ func (rp *remedyPlanner) electAndReassignAfterEdits(r *retirement) Plan {
 func ifGoneForGood(ids []int32) string {
 	names := model.NameBrokers(ids)
 
-	// While "kstate control" acts as the controller, it takes lastStaticID as its broker ID.
+	// "kstate control" acts as the controller under the ID lastStaticID, so a dead broker with that ID
+	// may never have been a real one.
 	if slices.Equal(ids, []int32{lastStaticID}) {
 		return fmt.Sprintf("if %s is gone for good, or was kstate's own controller", names)
 	}
@@ -90,103 +89,33 @@ func (rp *remedyPlanner) brokersToRetire() []int32 {
 		return nil
 	}
 
-	// The replicas need a broker to move to.
+	// The replicas need a healthy broker to move to.
 	if rp.countBrokersFitToLead() == 0 {
 		return nil
 	}
 
 	// A broker that is running without being registered only looks dead, and must keep its replicas.
-	down := rp.downBrokers()
+	dead := rp.downBrokers()
 	isRunning := func(id int32) bool { return rp.runsUnregistered(id) || id == rp.controllerStatus().ID }
-	if slices.ContainsFunc(down, isRunning) {
+	if slices.ContainsFunc(dead, isRunning) {
 		return nil
 	}
 
-	// A broker that appears only as the target of reassignments may never have run. Such brokers
-	// have their own remedy, ifBrokersDoNotExist.
-	hasEverRun := func(id int32) bool { return rp.reassignmentsToUnusedBroker(id) == nil }
-	if !slices.ContainsFunc(down, hasEverRun) {
+	// Brokers that may never have run have their own remedy, ifBrokersDoNotExist.
+	if !slices.ContainsFunc(dead, rp.isKnownToHaveRun) {
 		return nil
 	}
-	return down
+	return dead
 }
 
-// countBrokersFitToLead returns the number of live brokers that have no known reason not to lead.
+// isKnownToHaveRun reports whether a dead broker has evidently run. One that appears only as the target
+// of reassignments may have been named by mistake.
+func (rp *remedyPlanner) isKnownToHaveRun(id int32) bool {
+	return len(rp.reassignmentsToUnusedBroker(id)) == 0
+}
+
+// countBrokersFitToLead returns the number of live brokers that have no known reason not to lead. Only
+// those are given the dead brokers' replicas.
 func (rp *remedyPlanner) countBrokersFitToLead() int {
 	return len(slices.DeleteFunc(slices.Clone(rp.view.Live()), rp.unfitToLead))
-}
-
-// A retirement groups the partitions of permanently lost brokers by the repair they need.
-type retirement struct {
-	gone []int32 // the lost brokers
-
-	// The two kinds of repair. No partition is in both lists.
-	toEdit             []model.TopicPartition // are being deleted, or have no replica left
-	toReassign         []model.TopicPartition // have a replica on another broker
-	alreadyReassigning bool                   // a partition in toReassign has a reassignment in progress
-
-	// The side effects of the repairs. A partition from the lists above may be in several of these.
-	emptied       []model.TopicPartition // will lose all their records
-	unclean       []model.TopicPartition // need an unclean election
-	fewerReplicas []model.TopicPartition // have more replicas than there are brokers left
-}
-
-// retirementOf groups the partitions that have a replica on any of the given brokers.
-func (rp *remedyPlanner) retirementOf(gone []int32) *retirement {
-	r := &retirement{gone: gone}
-	brokersLeft := rp.countBrokersFitToLead()
-
-	for t := range rp.view.Topics() {
-		// An edit would let the topic's deletion finish, which nobody wants for an internal topic.
-		isBeingDeleted := rp.view.IsQueued(t.Name)
-		if isBeingDeleted && model.IsInternalTopic(t.Name) {
-			continue
-		}
-
-		for n, p := range t.Partitions() {
-			if !overlap(p.Assignment.Replicas, gone) {
-				continue
-			}
-
-			tp := model.TP(t.Name, n)
-			if isBeingDeleted {
-				r.toEdit = append(r.toEdit, tp)
-			} else {
-				r.add(tp, p, rp.needsUnclean(tp), brokersLeft)
-			}
-		}
-	}
-	return r
-}
-
-// add records the repair for a partition whose topic isn't being deleted.
-func (r *retirement) add(tp model.TopicPartition, p *model.Partition, needsUnclean bool, brokersLeft int) {
-	if len(p.Assignment.Target()) > brokersLeft {
-		r.fewerReplicas = append(r.fewerReplicas, tp)
-	}
-
-	if isOnlyOn(p, r.gone) {
-		r.toEdit = append(r.toEdit, tp)
-
-		// A partition that has never had a leader has no records to lose.
-		if p.Leadership != nil {
-			r.emptied = append(r.emptied, tp)
-			r.unclean = append(r.unclean, tp)
-		}
-		return
-	}
-
-	r.toReassign = append(r.toReassign, tp)
-	if needsUnclean {
-		r.unclean = append(r.unclean, tp)
-	}
-	if p.Reassigning {
-		r.alreadyReassigning = true
-	}
-}
-
-// isOnlyOn reports whether all of p's replicas are on the given brokers.
-func isOnlyOn(p *model.Partition, ids []int32) bool {
-	isElsewhere := func(replica int32) bool { return !slices.Contains(ids, replica) }
-	return !slices.ContainsFunc(p.Assignment.Replicas, isElsewhere)
 }

@@ -23,7 +23,7 @@ import (
 // that are missing records.
 func (rp *remedyPlanner) startRollForward(*finding.Finding) Plan {
 	var writes []Plan
-	for _, reported := range rp.partitionsToRollForward() {
+	for _, reported := range rp.reportsNewerThanZnodes() {
 		if rp.isReportCredible(&reported) {
 			writes = append(writes, rp.writeReportedState(&reported))
 		} else {
@@ -44,9 +44,9 @@ func (rp *remedyPlanner) startRollForward(*finding.Finding) Plan {
 		"so compare that partition's logs with kstate why partition")
 }
 
-// partitionsToRollForward returns the brokers' metadata for each partition whose restored znodes
-// are out of date.
-func (rp *remedyPlanner) partitionsToRollForward() []state.ReportedPartition {
+// reportsNewerThanZnodes returns the brokers' metadata for each partition whose restored znodes have
+// yet to be repaired.
+func (rp *remedyPlanner) reportsNewerThanZnodes() []state.ReportedPartition {
 	outdated := slices.Clone(rp.rolledBack())
 
 	// rolledBack goes mainly by the leader epoch, which an ISR change doesn't raise. So add the
@@ -92,27 +92,31 @@ func (rp *remedyPlanner) finishRollForward() Plan {
 	return plan
 }
 
-// partitionsRolledForward returns the partitions whose state znodes were repaired after a restore, but may
-// still be ignored by the brokers. A repaired znode has a higher leader epoch than the brokers report,
-// and shows at least one of two further signs:
-//
-//   - Its version is lower than the brokers expect.
-//   - The controller epoch has since been raised as far as fenceController raises it.
+// partitionsRolledForward returns the partitions whose state znodes the first stage has repaired, but
+// which the brokers may still ignore.
 func (rp *remedyPlanner) partitionsRolledForward() (partitions []model.TopicPartition) {
 	for _, reported := range rp.znodes.Disputes() {
-		tp := reported.TopicPartition()
-		stored := rp.view.Leadership(tp)
-		leaderEpochRaised := reported.Epoch != state.Unknown && stored.LeaderEpoch > reported.Epoch
-
-		// Brokers don't report the znode version that they expect, but it is at least the number of
-		// times that Kafka has raised the leader epoch. The modulo removes what remedies have added.
-		minExpectedVersion := reported.Epoch % safeLeaderEpoch
-		versionTooLow := stored.PartitionEpoch < minExpectedVersion // PartitionEpoch is the znode's version
-		controllerFenced := rp.view.Epoch-stored.ControllerEpoch >= electionsSinceBackup
-
-		if leaderEpochRaised && (versionTooLow || controllerFenced) {
-			partitions = append(partitions, tp)
+		if rp.hasRepairedStateZnode(&reported) {
+			partitions = append(partitions, reported.TopicPartition())
 		}
 	}
 	return partitions
+}
+
+// hasRepairedStateZnode reports whether the partition's state znode shows the traces of a repair: a higher
+// leader epoch than the brokers report, and either a fenced controller or a lower version than they expect.
+func (rp *remedyPlanner) hasRepairedStateZnode(reported *state.ReportedPartition) bool {
+	stored := rp.view.Leadership(reported.TopicPartition())
+	leaderEpochRaised := reported.Epoch != state.Unknown && stored.LeaderEpoch > reported.Epoch
+
+	// fenceController adds electionsSinceBackup to the controller epoch, far more than real elections do.
+	controllerFenced := rp.view.Epoch-stored.ControllerEpoch >= electionsSinceBackup
+
+	// Kafka writes the znode whenever it raises the leader epoch by one, so the brokers expect a version
+	// of at least the number of those raises. An earlier remedy may also have added safeLeaderEpoch (a
+	// million) in a single write, which mustn't count.
+	raisesByKafka := reported.Epoch % safeLeaderEpoch
+	znodeVersion := stored.PartitionEpoch
+
+	return leaderEpochRaised && (controllerFenced || znodeVersion < raisesByKafka)
 }

@@ -61,7 +61,7 @@ func (rp *remedyPlanner) replicaWithLargestReportedLog(reported *state.ReportedP
 // partitions that were reassigned after the backup.
 func (rp *remedyPlanner) writeMovedReplicas() Plan {
 	moved := map[string]map[int32][]int32{} // replica lists, by topic and partition
-	for _, reported := range rp.partitionsToRollForward() {
+	for _, reported := range rp.reportsNewerThanZnodes() {
 		stored := rp.view.Assignment(reported.TopicPartition())
 		if slices.Equal(reported.Replicas, stored.Replicas) {
 			continue
