@@ -10,27 +10,37 @@ import (
 	"kstate/model/finding"
 )
 
-// This file guards against data loss that a plan causes indirectly.
+// This file guards against data loss in half-deleted topics, whose deletion request was removed by hand
+// after the deletion had begun. The brokers that were up have already deleted their logs, and the
+// controller still has the deletion queued in memory. A plan can then lose the remaining records in two ways:
 //
-// Removing a topic's deletion request by hand doesn't stop the deletion: the controller still has it
-// queued in memory, and the brokers that were up have already deleted their logs. A plan that starts
-// another broker then lets the controller finish the deletion. A plan that replaces the controller may
-// get an emptied replica elected.
+//   - It starts a broker, which lets the controller finish the deletion (withQueuedDeletionPrecautions).
+//   - It replaces the controller, and the new one elects an emptied replica (withFailoverLossWarning).
 
-// withQueuedDeletionPrecautions protects the topics whose deletion request was, or may have been, removed
-// by hand, if p starts a broker that the deletion is waiting for. Where the evidence allows it, p first
-// cancels the deletion. Otherwise p gets a data loss warning. A simulation can't show the need for
-// either, because it lacks the controller's in-memory state.
+// withQueuedDeletionPrecautions protects the topics that may be half-deleted, if p starts a broker that
+// their deletion is waiting for. Where the evidence allows it, p first cancels the deletion. Otherwise p
+// gets a data loss warning. A simulation can't show the need for either, because it lacks the
+// controller's in-memory state.
 func (rp *remedyPlanner) withQueuedDeletionPrecautions(p Plan) Plan {
-	knownQueued := rp.queuedWithoutRequest()
-	topics := model.SortedUnion(knownQueued, rp.possiblyHalfDeletedTopics())
-	if len(topics) == 0 || p.Has(CancelDeletion) {
+	if p.Has(CancelDeletion) {
 		return p
 	}
 
+	toCancel, toWarnAbout := rp.deletionsResumedBy(p)
+	if len(toCancel) > 0 {
+		p = rp.withDeletionsCancelledFirst(p, toCancel)
+	}
+	if len(toWarnAbout) > 0 {
+		p = p.withSideEffect(finding.LosesRecords, rp.queuedDeletionWarning(toWarnAbout))
+	}
+	return p
+}
+
+// deletionsResumedBy returns the topics whose deletion p may resume by starting one of their brokers.
+// The evidence justifies a cancellation for those in toCancel, and only a warning for the others.
+func (rp *remedyPlanner) deletionsResumedBy(p Plan) (toCancel, toWarnAbout []string) {
 	started := p.Brokers(finding.ActionStart, finding.ActionStartEmpty)
-	var toCancel, toWarnAbout []string
-	for _, topic := range topics {
+	for _, topic := range model.SortedUnion(rp.queuedWithoutRequest(), rp.possiblyHalfDeletedTopics()) {
 		if !overlap(started, rp.deadBrokersHosting(topic)) {
 			continue
 		}
@@ -40,39 +50,37 @@ func (rp *remedyPlanner) withQueuedDeletionPrecautions(p Plan) Plan {
 			toWarnAbout = append(toWarnAbout, topic)
 		}
 	}
-
-	if len(toCancel) > 0 {
-		p = rp.withDeletionsCancelledFirst(p, toCancel)
-	}
-	if len(toWarnAbout) > 0 {
-		p = p.withSideEffect(finding.LosesRecords, queuedDeletionWarning(toWarnAbout, knownQueued))
-	}
-	return p
+	return toCancel, toWarnAbout
 }
 
 // withDeletionsCancelledFirst makes p cancel the deletion of the given topics before it starts any broker.
 func (rp *remedyPlanner) withDeletionsCancelledFirst(p Plan, topics []string) Plan {
-	// Starting a broker can erase the evidence of other suspected deletions, so they can't wait.
-	topics = model.SortedUnion(topics, sortedKeys(rp.doubtfulOutages()))
+	// Once a broker has started, the next audit may find no sign of the deletions that are only
+	// suspected. So this plan has to cancel those too.
+	suspected := sortedKeys(rp.doubtfulOutages())
+	topics = model.SortedUnion(topics, suspected)
+	p = rp.cancelToKeepLogs(topics, p)
 
-	// Cancelling a deletion replaces the controller.
-	return rp.withElectionLossWarning(rp.cancelToKeepLogs(topics, p), topics...)
+	// The cancellation moves the controller to clear its queue, and the new one elects leaders for other topics too.
+	return rp.withElectionLossWarning(p, topics...)
 }
 
 // queuedDeletionWarning returns the warning that the controller will finish deleting topics. It is
 // conditional unless one of them is known to be in the controller's queue.
-func queuedDeletionWarning(topics, knownQueued []string) string {
-	names := text.FirstOf(topics, ShortListLen, ", ")
-	if slices.ContainsFunc(topics, func(topic string) bool { return slices.Contains(knownQueued, topic) }) {
-		return fmt.Sprintf("the controller will still delete %s unless you cancel the deletion first", names)
+func (rp *remedyPlanner) queuedDeletionWarning(topics []string) string {
+	warning := fmt.Sprintf("the controller will still delete %s unless you cancel the deletion first",
+		text.FirstOf(topics, ShortListLen, ", "))
+
+	for _, queued := range rp.queuedWithoutRequest() {
+		if slices.Contains(topics, queued) {
+			return warning
+		}
 	}
-	return fmt.Sprintf(
-		"if a deletion request was removed by hand, the controller will still delete %s unless you cancel the deletion first",
-		names)
+	return "if a deletion request was removed by hand, " + warning
 }
 
-// withFailoverLossWarning adds the warning of withElectionLossWarning to p if p replaces the
-// controller. Only unsimulated plans need this, because a simulation would reveal the loss.
+// withFailoverLossWarning warns of the records that a new controller's elections may lose, if p replaces
+// the controller. Only unsimulated plans need this, because a simulation would reveal the loss.
 func (rp *remedyPlanner) withFailoverLossWarning(p Plan) Plan {
 	alreadyWarns := p.harm >= finding.LosesRecords
 	if !rp.replacesController(p) || p.Has(CancelDeletion) || alreadyWarns {
@@ -81,18 +89,33 @@ func (rp *remedyPlanner) withFailoverLossWarning(p Plan) Plan {
 	return rp.withElectionLossWarning(p)
 }
 
-// withElectionLossWarning adds a warning to p if electing the last in-sync replicas of the offline
-// partitions may lose records:
+// withElectionLossWarning returns p with a warning if a new controller's elections may lose records:
 //
 //	records from orders-0 will be lost if a request to delete orders was removed by hand
 //
+// If no broker has responded yet, the plan also begins with a query, which would settle that condition.
 // It skips the topics whose deletion p cancels, because that repairs their ISRs.
 func (rp *remedyPlanner) withElectionLossWarning(p Plan, cancelledTopics ...string) Plan {
+	atRisk, conditions := rp.lossesByElection(cancelledTopics)
+	if len(atRisk) == 0 {
+		return p
+	}
+
+	if !rp.answers().Informative() {
+		p = QueryFirst(p)
+	}
+	warning := fmt.Sprintf("records from %s will be lost %s", NamePartitions(atRisk), conditions.Text())
+	return p.withRecordLossIn(atRisk, warning)
+}
+
+// lossesByElection returns the offline partitions that may lose records when their last in-sync replica
+// is elected, and the conditions under which they would.
+func (rp *remedyPlanner) lossesByElection(
+	skippedTopics []string,
+) (atRisk []model.TopicPartition, conditions state.PossibleLosses) {
 	risks := rp.znodes.ElectionRisks()
-	var conditions state.PossibleLosses
-	var atRisk []model.TopicPartition
 	for tp, partition := range partitionsNotBeingDeleted(rp.view) {
-		if partition.IsOnline() || slices.Contains(cancelledTopics, tp.Topic) {
+		if partition.IsOnline() || slices.Contains(skippedTopics, tp.Topic) {
 			continue
 		}
 		nextLeader := model.NoLeader
@@ -104,14 +127,5 @@ func (rp *remedyPlanner) withElectionLossWarning(p Plan, cancelledTopics ...stri
 			atRisk = append(atRisk, tp)
 		}
 	}
-	if len(atRisk) == 0 {
-		return p
-	}
-
-	// The brokers' responses would show whether the records are really at risk.
-	if anyBrokerResponded := rp.answers().Informative(); !anyBrokerResponded {
-		p = QueryFirst(p)
-	}
-	warning := fmt.Sprintf("records from %s will be lost %s", NamePartitions(atRisk), conditions.Text())
-	return p.withRecordLossIn(atRisk, warning)
+	return atRisk, conditions
 }

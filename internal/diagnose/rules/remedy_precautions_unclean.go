@@ -14,19 +14,26 @@ import (
 // withUncleanElectionsPrevented prepends steps to p that disable unclean election for topics in which p
 // could trigger one by accident.
 func (rp *remedyPlanner) withUncleanElectionsPrevented(p Plan) Plan {
+	topics := rp.topicsToProtect(p, rp.endangeredByPlan(p))
+
+	// Skip the topics that the finished plan protects anyway. Besides p's own steps, it will have the
+	// prerequisites, whose repair of an invalid config may disable unclean election.
+	alreadyDisabled := uncleanDisabledBy(rp.WithPrerequisites(p))
+	topics = slices.DeleteFunc(topics, func(topic string) bool { return alreadyDisabled[topic] })
+
+	return sequence(rp.disableUncleanWhereEnabled(topics), p)
+}
+
+// endangeredByPlan returns the sorted partitions in which p could trigger an unclean election.
+func (rp *remedyPlanner) endangeredByPlan(p Plan) []model.TopicPartition {
 	endangered := rp.endangeredByStarts(p)
-	stopped := rp.stoppedBy(p)
-	if stopped != nil || rp.replacesController(p) {
-		// A new controller elects leaders for the offline partitions even if no broker stops.
+
+	// The controller elects leaders when a broker stops. A new controller does so even if none stops.
+	if stopped := rp.stoppedBy(p); len(stopped) > 0 || rp.replacesController(p) {
 		endangered = append(endangered, rp.endangeredByStops(stopped)...)
 	}
 	slices.SortFunc(endangered, model.TopicPartition.Compare)
-
-	// The prerequisites that p will get later also edit configs, and may disable unclean election.
-	alreadyDisabled := uncleanDisabledBy(rp.WithPrerequisites(p))
-	topics := rp.topicsToProtect(p, endangered)
-	topics = slices.DeleteFunc(topics, func(topic string) bool { return alreadyDisabled[topic] })
-	return sequence(rp.disableUncleanWhereEnabled(topics), p)
+	return endangered
 }
 
 // endangeredByStarts returns the offline partitions that risk an unclean election because p starts
@@ -34,17 +41,17 @@ func (rp *remedyPlanner) withUncleanElectionsPrevented(p Plan) Plan {
 func (rp *remedyPlanner) endangeredByStarts(p Plan) (endangered []model.TopicPartition) {
 	starts := slices.DeleteFunc(slices.Clone(p.actions), func(a action) bool { return !a.startsBrokers() })
 	for _, partition := range rp.leaderlessPartitions() {
-		if startsRiskUncleanElection(starts, partition) {
+		if partition.isEndangeredByStarts(starts) {
 			endangered = append(endangered, partition.TopicPartition)
 		}
 	}
 	return endangered
 }
 
-// startsRiskUncleanElection reports whether starting brokers in the given order could elect an
-// out-of-sync replica of an offline partition.
-func startsRiskUncleanElection(starts []action, partition leaderlessPartition) bool {
-	if partition.awaitsElection { // an in-sync replica is already up
+// isEndangeredByStarts reports whether starting brokers in the given order could elect one of the
+// partition's out-of-sync replicas.
+func (p leaderlessPartition) isEndangeredByStarts(starts []action) bool {
+	if p.awaitsElection { // an in-sync replica is already up
 		return false
 	}
 
@@ -52,11 +59,11 @@ func startsRiskUncleanElection(starts []action, partition leaderlessPartition) b
 	for i := range starts {
 		started := starts[i].brokers
 		switch {
-		case overlap(started, partition.riskyToStart): // an out-of-sync replica comes up first
+		case overlap(started, p.riskyToStart): // an out-of-sync replica comes up first
 			return true
-		case overlap(started, partition.deadInSync): // an in-sync replica comes up first
+		case overlap(started, p.deadInSync): // an in-sync replica comes up first
 			return false
-		case partition.anyReplicaUp:
+		case p.anyReplicaUp:
 			// The controller looks for leaders whenever any broker starts, even one that it has never
 			// seen. It would then find the out-of-sync replica that is already up.
 			return true
@@ -69,13 +76,12 @@ func startsRiskUncleanElection(starts []action, partition leaderlessPartition) b
 // stopped one at a time. A partition is at risk if it would be left with a live out-of-sync replica
 // but no live in-sync one. This includes partitions that are already in that state.
 func (rp *remedyPlanner) endangeredByStops(stopped []int32) (endangered []model.TopicPartition) {
-	const includeShuttingDown = false
 	for tp, partition := range partitionsNotBeingDeleted(rp.view) {
 		if partition.Leadership == nil {
 			continue
 		}
 
-		isOnline := func(id int32) bool { return rp.view.IsReplicaOnline(id, tp, includeShuttingDown) }
+		isOnline := func(id int32) bool { return rp.view.IsReplicaOnline(id, tp, false /* includeShuttingDown */) }
 		if isrSurvivesStops(partition.ISR(), stopped, isOnline) {
 			continue
 		}
@@ -100,7 +106,9 @@ func isrSurvivesStops(isr, stopped []int32, isOnline func(id int32) bool) bool {
 		}
 		online++
 	}
-	return online >= 2 // they all stop, but each covers for another
+
+	// Every online member will stop. If there are several, one of them is up while another is down.
+	return online > 1
 }
 
 // uncleanDisabledBy reports, for each topic whose config p changes, whether the last such change

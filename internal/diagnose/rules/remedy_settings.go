@@ -1,10 +1,9 @@
 package rules
 
 import (
-	"bytes"
 	"fmt"
-	"maps"
 	"slices"
+	"strings"
 
 	"kstate/engine"
 	"kstate/model"
@@ -40,54 +39,77 @@ func (rp *remedyPlanner) repairFatalConfigs(f *finding.Finding) Plan {
 
 // repairUnparsableConfigs returns a plan that corrects the topic configs that the controller fails to parse.
 func (rp *remedyPlanner) repairUnparsableConfigs(topic string) Plan {
-	settings := rp.topicSettings(topic)
-
-	// The controller parses a topic's configs to see whether unclean election is allowed. Put each
-	// config through that code on its own.
-	isValid := func(key string) bool {
-		data := znode.EncodeConfig(map[string]string{key: settings[key]})
-		_, err := engine.UncleanAllowed(nil, model.Znode{Data: data})
-		return err == nil
-	}
-	invalidKeys := slices.DeleteFunc(sortedKeys(settings), isValid)
+	invalidKeys := unparsableConfigKeys(rp.topicSettings(topic))
 
 	// If no single value is at fault, the operator has to rewrite the whole znode.
 	if len(invalidKeys) == 0 {
 		path := znode.TopicConfigPath(topic)
-		return rp.writeZnode(fmt.Sprintf("write the configuration to %s again", path), path, nil)
+		return rp.writeZnode(fmt.Sprintf("write the configuration to %s again", path), path, nil /* left blank */)
 	}
 	return rp.correctSettings(topic, invalidKeys)
+}
+
+// unparsableConfigKeys returns the sorted keys of the configs on which the controller fails. It parses
+// a topic's configs to see whether unclean election is allowed, so each goes through that code on its own.
+func unparsableConfigKeys(configs map[string]string) (keys []string) {
+	for _, key := range sortedKeys(configs) {
+		data := znode.EncodeConfig(map[string]string{key: configs[key]})
+		if _, err := engine.UncleanAllowed(nil /* broker configs */, model.Znode{Data: data}); err != nil {
+			keys = append(keys, key)
+		}
+	}
+	return keys
+}
+
+// A configCorrection is an edit of a topic's config znode.
+type configCorrection struct {
+	topic           string
+	blankKeys       []string // the configs whose values the operator fills in
+	disablesUnclean bool     // the edit also sets unclean.leader.election.enable=false
+}
+
+// fixedValues returns the configs whose values the correction itself chooses.
+func (c configCorrection) fixedValues() map[string]string {
+	if c.disablesUnclean {
+		return map[string]string{model.UncleanSetting: "false"}
+	}
+	return map[string]string{}
 }
 
 // correctSettings returns a plan that corrects a topic's invalid configs, such as "correct retention.ms
 // in /config/topics/orders". It edits the znode directly, because a broker would fail on the invalid values.
 func (rp *remedyPlanner) correctSettings(topic string, invalidKeys []string) Plan {
-	const uncleanKey = model.UncleanSetting // unclean.leader.election.enable
+	correction := rp.chooseConfigCorrection(topic, invalidKeys)
 	path := znode.TopicConfigPath(topic)
 
-	// The operator fills in the values of blankKeys, and the plan itself chooses those of overrides.
-	blankKeys := invalidKeys
-	overrides := map[string]string{}
-	description := rp.describeConfigCorrection(topic, blankKeys)
+	// The blank keys are left out of data. It is good enough for a simulation, where the default does as
+	// well as any valid value.
+	data := rp.encodeChangedConfig(topic, correction.blankKeys, correction.fixedValues())
 
-	if rp.correctionRisksUncleanElection(topic, invalidKeys) {
-		overrides[uncleanKey] = "false"
-		blankKeys = slices.DeleteFunc(slices.Clone(invalidKeys), func(key string) bool { return key == uncleanKey })
-		if len(blankKeys) == 0 {
-			data := rp.encodeChangedConfig(topic, nil, overrides)
-			return rp.writeZnode(fmt.Sprintf("set %s=false in %s", uncleanKey, path), path, data)
-		}
-		correction := rp.describeConfigCorrection(topic, blankKeys)
-		description = fmt.Sprintf("%s, and set %s=false there", correction, uncleanKey)
+	onlyDisablesUnclean := correction.disablesUnclean && len(correction.blankKeys) == 0
+	if onlyDisablesUnclean {
+		return rp.writeZnode(fmt.Sprintf("set %s=false in %s", model.UncleanSetting, path), path, data)
 	}
 
-	// The simulated znode omits the blank keys, because there the default is as good as any valid value.
-	simulated := rp.encodeChangedConfig(topic, blankKeys, overrides)
-	shown := rp.settingsWithPlaceholders(topic, blankKeys, overrides)
-	return rp.writeZnodeTemplate(description, path, shown, simulated).withCaveat(
+	description := rp.describeConfigCorrection(topic, correction.blankKeys)
+	if correction.disablesUnclean {
+		description = fmt.Sprintf("%s, and set %s=false there", description, model.UncleanSetting)
+	}
+	return rp.writeZnodeTemplate(description, path, rp.configTemplateOf(correction), data).withCaveat(
 		fmt.Sprintf("replace %s with the intended value, in single quotes", blankValue),
 		"do not remove a setting, or brokers will use their default on the next start and may delete or reject records",
 	)
+}
+
+// chooseConfigCorrection leaves the invalid configs for the operator to fill in, but disables unclean
+// election if the correction could otherwise set one off.
+func (rp *remedyPlanner) chooseConfigCorrection(topic string, invalidKeys []string) configCorrection {
+	if !rp.correctionRisksUncleanElection(topic, invalidKeys) {
+		return configCorrection{topic: topic, blankKeys: invalidKeys}
+	}
+	isUncleanKey := func(key string) bool { return key == model.UncleanSetting }
+	otherKeys := slices.DeleteFunc(slices.Clone(invalidKeys), isUncleanKey)
+	return configCorrection{topic: topic, blankKeys: otherKeys, disablesUnclean: true}
 }
 
 // correctionRisksUncleanElection reports whether the topic has offline partitions, and may allow
@@ -100,23 +122,22 @@ func (rp *remedyPlanner) correctionRisksUncleanElection(topic string, invalidKey
 	return rp.mayAllowUncleanElection(topic) || slices.Contains(invalidKeys, model.UncleanSetting)
 }
 
-// settingsWithPlaceholders returns the contents of a topic's config znode with the overrides applied,
-// and with a placeholder for the operator to fill in as the value of each of the given keys.
-func (rp *remedyPlanner) settingsWithPlaceholders(topic string, keys []string, overrides map[string]string) string {
-	// The placeholder is the constant gap, a NUL byte that is later printed as blankValue. The JSON
-	// encoder would escape it, so encode empty values first, and replace them afterwards.
-	overrides = maps.Clone(overrides)
-	for _, key := range keys {
-		overrides[key] = ""
+// configTemplateOf returns the contents of the corrected znode, with a placeholder as the value of each blank key.
+func (rp *remedyPlanner) configTemplateOf(correction configCorrection) string {
+	// In a command, the NUL byte gap marks where to print the placeholder. The JSON encoder would escape
+	// that byte, so encode empty values first, and insert it afterwards.
+	values := correction.fixedValues()
+	for _, key := range correction.blankKeys {
+		values[key] = ""
 	}
-	data := rp.encodeChangedConfig(topic, nil, overrides)
+	template := string(rp.encodeChangedConfig(correction.topic, nil /* removedKeys */, values))
 
-	for _, key := range keys {
-		empty := fmt.Appendf(nil, `"%s":""`, key)
-		placeholder := fmt.Appendf(nil, `"%s":"%s"`, key, gap)
-		data = bytes.Replace(data, empty, placeholder, 1)
+	for _, key := range correction.blankKeys {
+		empty := fmt.Sprintf(`"%s":""`, key)
+		marked := fmt.Sprintf(`"%s":"%s"`, key, gap)
+		template = strings.Replace(template, empty, marked, 1)
 	}
-	return string(data)
+	return template
 }
 
 // enableTopicDeletionFlag returns a plan that enables topic deletion in LinkedIn's Kafka, which has a znode for that.

@@ -8,6 +8,8 @@ import (
 
 // This file has the remedies for a broker that is running but is missing the controller's updates, so
 // that its metadata is stale. The cause may lie with the controller, or with the connection between the two.
+//
+// Plans that deal with a rejected controller epoch skip the simulation, whose brokers remember no epoch.
 
 // staleMetadataRemedies returns the plans for a finding about a broker with stale metadata.
 func (rp *remedyPlanner) staleMetadataRemedies(f *finding.Finding) []Plan {
@@ -20,14 +22,11 @@ func (rp *remedyPlanner) missedUpdatesRemedies(id int32) (plans []Plan) {
 		return rp.matchProtocols(id)
 	}
 
-	controllerMissedRestart := rp.missedRestartRootCause(id) != ""
-	if controllerMissedRestart {
+	if rp.controllerMissedRestartOf(id) {
 		return []Plan{moveController().withoutSimulation()}
 	}
 
-	allIgnoreController := rp.brokersIfNoneHearsController() != nil
-	if allIgnoreController && !rp.mayBeBusy(id) {
-		// Simulated brokers remember no controller epoch, so they can't reproduce this.
+	if rp.noBrokerHearsController() && !rp.mayBeBusy(id) {
 		for _, plan := range rp.ignoredControllerRemedies() {
 			plans = append(plans, plan.withoutSimulation())
 		}
@@ -42,10 +41,19 @@ func (rp *remedyPlanner) missedUpdatesRemedies(id int32) (plans []Plan) {
 	return append(plans, rp.reconnectStaleBroker(id)...)
 }
 
+// controllerMissedRestartOf reports whether the controller is idle although it has yet to handle the broker's restart.
+func (rp *remedyPlanner) controllerMissedRestartOf(id int32) bool {
+	return rp.missedRestartRootCause(id) != ""
+}
+
+// noBrokerHearsController reports whether none of the responding brokers seems to have heard from the controller.
+func (rp *remedyPlanner) noBrokerHearsController() bool {
+	return len(rp.brokersIfNoneHearsController()) > 0
+}
+
 // reconnectStaleBroker returns the plans for a broker that the controller may be unable to reach.
 // The first plan repairs the connection. A second one, if any, moves the controller or stops the broker.
 func (rp *remedyPlanner) reconnectStaleBroker(id int32) []Plan {
-	// For example, "find the cause in broker 1's controller.log and state-change.log (the network connection, ...)".
 	diagnose := rp.findCauseAtController(id, connectionFaults)
 	repair := rp.repairControllerConnection(id)
 
@@ -57,10 +65,7 @@ func (rp *remedyPlanner) reconnectStaleBroker(id int32) []Plan {
 
 	// A broker that has received no metadata since it started may have restarted without the controller noticing.
 	if rp.knowsNoPartition(id) {
-		condition := fmt.Sprintf(
-			"if the controller's log shows no attempt to reach broker %d since that broker last started", id)
-		move := moveController().withCondition(condition).withCaveat(newConnectionsCaveat)
-		return []Plan{reconnect, move.withoutSimulation()}
+		return []Plan{reconnect, moveControllerIfUnawareOf(id)}
 	}
 
 	if rp.othersCanTakeOver(id) {
@@ -80,7 +85,15 @@ func (rp *remedyPlanner) repairControllerConnection(id int32) Plan {
 		withCaveat(fmt.Sprintf("until then, don't elect broker %d as a leader", id))
 }
 
-// newConnectionsCaveat follows a condition about the controller's log ("it"), and warns against moving
-// a controller whose connections fail. Open connections outlive an expired certificate or a revoked
-// login. A new controller needs new ones, so a move can cut off the brokers that the current one still reaches.
+// moveControllerIfUnawareOf returns a plan that moves the controller if it has missed the broker's restart.
+func moveControllerIfUnawareOf(id int32) Plan {
+	condition := fmt.Sprintf(
+		"if the controller's log shows no attempt to reach broker %d since that broker last started", id)
+	return moveController().withCondition(condition).withCaveat(newConnectionsCaveat).withoutSimulation()
+}
+
+// newConnectionsCaveat must follow a condition about the controller's log, to which its "it" refers.
+//
+// Open connections outlive an expired certificate or a revoked login. A new controller needs new ones,
+// so a move can cut off the brokers that the current one still reaches.
 const newConnectionsCaveat = "if it shows failed connections, don't move the controller: a new one may reach no broker at all"

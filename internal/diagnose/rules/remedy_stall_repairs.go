@@ -66,9 +66,9 @@ func replaceDamagedFollowerLogs(stall *replicationStall) Plan {
 	return plan.withCondition("if its server.log shows that the follower's own log is damaged")
 }
 
-// electOtherLeaders returns a plan that elects new leaders for the first few partitions in the stall.
-// It reports false if none of them has a suitable replica.
-func (rp *remedyPlanner) electOtherLeaders(stall *replicationStall) (plan Plan, ok bool) {
+// electOtherLeaders returns a single plan that elects new leaders for the first few partitions in the
+// stall, or nil if none of them has a suitable replica.
+func (rp *remedyPlanner) electOtherLeaders(stall *replicationStall) []Plan {
 	var steps []Plan
 	for _, tp := range term.First(stall.partitions, maxSeparateCommands) {
 		p := rp.view.Partition(tp)
@@ -83,13 +83,13 @@ func (rp *remedyPlanner) electOtherLeaders(stall *replicationStall) (plan Plan, 
 		}
 	}
 	if len(steps) == 0 {
-		return Plan{}, false
+		return nil
 	}
 
 	if len(stall.partitions) > maxSeparateCommands {
 		steps = append(steps, auditAgain().withTextAppended(" for the other partitions"))
 	}
-	return sequence(steps...), true
+	return []Plan{sequence(steps...)}
 }
 
 // canReplaceStalledLeader reports whether an in-sync replica of tp is healthy and has no stalled

@@ -12,6 +12,11 @@ import (
 // be diagnosed from outside, so most plans first send the operator to a broker's server.log:
 //
 //	find the cause in broker 3's server.log (<the possible causes>)
+//
+// Every stall has at least one follower, leader and partition. Only a stall of kind FollowerNotFetching
+// can have several leaders: stall.leaders() lists them, and stall.leader is the first.
+//
+// The functions return their plans in the order in which to try them, with the disruptive ones last.
 
 // stallRemedies returns planStallRemedies(stall). The result is cached because every partition in the
 // stall needs it, and is clipped so that callers can append to it.
@@ -22,8 +27,8 @@ func (rp *remedyPlanner) stallRemedies(stall *replicationStall) []Plan {
 	return rp.plansByStall[stall]
 }
 
-// planStallRemedies returns the remedies for a replication stall, the most likely to help first.
-// None of them is simulated, because simulated followers always catch up.
+// planStallRemedies returns the remedies for a replication stall. None of them is simulated, because
+// simulated followers always catch up.
 func (rp *remedyPlanner) planStallRemedies(stall *replicationStall) (plans []Plan) {
 	if stall.fetchesTooSlowly {
 		return rp.slowFollowerRemedies(stall)
@@ -51,12 +56,7 @@ func (rp *remedyPlanner) slowFollowerRemedies(stall *replicationStall) []Plan {
 	diagnose := inspectionStep("find out what is slowing broker %d down (%s, possibly on the leader's side). "+
 		"If nothing is saturated, raise num.replica.fetchers", stall.followers[0], slownessCauses)
 	repair := repairNetwork("remove the bottleneck or reduce the write load", stall.connectionEnds...)
-	speedUp := sequence(diagnose, repair)
-
-	if elect, ok := rp.electOtherLeaders(stall); ok {
-		return []Plan{speedUp, elect}
-	}
-	return []Plan{speedUp}
+	return append([]Plan{sequence(diagnose, repair)}, rp.electOtherLeaders(stall)...)
 }
 
 // stalledLogRemedies returns the remedies for a follower that is stalled on some partitions but
@@ -66,8 +66,8 @@ func (rp *remedyPlanner) stalledLogRemedies(stall *replicationStall) (plans []Pl
 	restart := rp.restartAfterError(follower)
 
 	// If all of a partition's followers are stalled, the leader's log is the more likely cause.
-	if examineLeadersLog := rp.examineSuspectLeaderLog(stall); examineLeadersLog != nil {
-		return append(examineLeadersLog, restart)
+	if plansForLeader := rp.examineSuspectLeaderLog(stall); len(plansForLeader) > 0 {
+		return append(plansForLeader, restart)
 	}
 
 	tp := stall.partitions[0]
@@ -78,7 +78,7 @@ func (rp *remedyPlanner) stalledLogRemedies(stall *replicationStall) (plans []Pl
 	}
 	diagnose := findCause(follower, causes, serverLog)
 
-	if elect, ok := rp.electOtherLeaders(stall); ok {
+	for _, elect := range rp.electOtherLeaders(stall) {
 		plans = append(plans, sequence(diagnose, elect))
 	}
 	return append(plans, sequence(diagnose, restart), replaceDamagedFollowerLogs(stall))
@@ -96,42 +96,51 @@ func (rp *remedyPlanner) stalledISRRemedies(stall *replicationStall) (plans []Pl
 		plans = append(plans, repairFetching(follower, stall.leaders()...))
 	}
 
-	// The remaining remedies are more disruptive.
-	if elect, ok := rp.electOtherLeaders(stall); ok {
-		plans = append(plans, elect)
-	}
+	plans = append(plans, rp.electOtherLeaders(stall)...)
 	restart := rp.restart(stall.leader).withTextAppended(" if its server.log shows no attempt to expand the ISR")
 	return append(plans, moveIfISRChangesFail(stall.leader), restart.withoutSimulation())
 }
 
 // stalledFetcherRemedies returns the remedies for a follower that seems to fetch nothing from its leaders.
-func (rp *remedyPlanner) stalledFetcherRemedies(stall *replicationStall) (plans []Plan) {
-	// Suspect the leader if several followers lag behind it alone, and it isn't a stalled follower itself.
-	leaderIsSuspect := rp.isolatedLeaders()[stall.leader] && rp.firstStall(stall.leader) == nil
+func (rp *remedyPlanner) stalledFetcherRemedies(stall *replicationStall) []Plan {
+	plans := rp.reconnectStalledFollowers(stall)
+	if stall.hasAllRecords {
+		return append(plans, rp.caughtUpFollowerRemedies(stall)...)
+	}
 
+	plans = append(plans, rp.electOtherLeaders(stall)...)
+	plans = append(plans, rp.restartAfterError(stall.followers[0]))
+
+	// If the leader is at fault, the followers may have the only intact logs.
+	if !rp.isLeaderLikelyAtFault(stall.leader) {
+		plans = append(plans, replaceDamagedFollowerLogs(stall))
+	}
+	return plans
+}
+
+// reconnectStalledFollowers returns a plan for each follower in the stall, which gets it to fetch again.
+func (rp *remedyPlanner) reconnectStalledFollowers(stall *replicationStall) (plans []Plan) {
 	for _, follower := range stall.followers {
 		repair := repairFetching(follower, stall.leaders()...)
-		if leaderIsSuspect {
+		if rp.isLeaderLikelyAtFault(stall.leader) {
 			repair = sequence(examineLeader(stall.leader), repair)
 		}
 		plans = append(plans, repair)
 	}
+	return plans
+}
 
-	// If the follower isn't missing any records, its leaders may be unable to write their ISRs
-	// instead. Such a stall has at least two leaders, so one of them isn't the controller.
-	if stall.hasAllRecords {
-		controller := rp.controllerStatus().ID
-		leader := model.Without(stall.leaders(), []int32{controller})[0]
-		return append(plans, rp.repairISRWrites(leader, []int32{leader, controller}), moveIfISRChangesFail(leader))
-	}
+// caughtUpFollowerRemedies returns the remedies for a follower that is missing no records. It may be
+// fetching after all, from leaders that are unable to write their ISRs.
+func (rp *remedyPlanner) caughtUpFollowerRemedies(stall *replicationStall) []Plan {
+	// Such a stall has at least two leaders, so one of them isn't the controller.
+	controller := rp.controllerStatus().ID
+	leader := model.Without(stall.leaders(), []int32{controller})[0]
+	return []Plan{rp.repairISRWrites(leader, []int32{leader, controller}), moveIfISRChangesFail(leader)}
+}
 
-	// The remaining remedies are more disruptive.
-	if elect, ok := rp.electOtherLeaders(stall); ok {
-		plans = append(plans, elect)
-	}
-	plans = append(plans, rp.restartAfterError(stall.followers[0]))
-	if leaderIsSuspect {
-		return plans // the followers may have the only intact logs
-	}
-	return append(plans, replaceDamagedFollowerLogs(stall))
+// isLeaderLikelyAtFault reports whether several followers lag behind this leader and no other, while
+// the leader itself isn't a stalled follower of any partition.
+func (rp *remedyPlanner) isLeaderLikelyAtFault(leader int32) bool {
+	return rp.isolatedLeaders()[leader] && rp.firstStall(leader) == nil
 }
