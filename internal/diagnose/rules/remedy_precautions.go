@@ -11,25 +11,26 @@ import (
 // the harm that can be predicted from the cluster's state. Every unsimulated plan goes through this
 // method, whether it is based on znodes, pasted output or a controller's in-memory state.
 func (rp *remedyPlanner) WithPrecautions(p Plan) Plan {
-	startsOrStopsBrokers := p.StartsBrokers() || rp.stoppedBy(p) != nil
+	startsOrStopsBrokers := p.StartsBrokers() || len(rp.stoppedBy(p)) > 0
 	if !startsOrStopsBrokers && !rp.replacesController(p) {
 		return p
 	}
 
-	// The order matters. Each call sees the steps that the earlier ones have added, and any steps
-	// that it prepends will run before them.
-	p = rp.withDeadBrokersStartedFirst(p) // start dead brokers that can cover for those that p stops
-	p = rp.WithDowntimeWarnings(p)        // warn of the effect on clients
+	// These come first, because they add broker starts and failovers for the later calls to examine.
+	p = rp.withDeadBrokersStartedFirst(p)
+	p = rp.WithDowntimeWarnings(p) // of the downtime that remains once those brokers are up
 	p = rp.withInternalTopicsKept(p)
+
+	// These guard the starts, stops and failovers. Each puts its steps, if any, before all earlier ones.
 	p = rp.withUncleanElectionsPrevented(p)
 	p = rp.withFailoverLossWarning(p)
 	p = sequence(rp.repairBeforeFailover(p), p)
 	p = rp.withIntactDiskCondition(p)
-	return rp.WithPrerequisites(p) // fix whatever would make a started broker fail again
+	return rp.WithPrerequisites(p)
 }
 
-// stoppedBy returns the running brokers that p stops or restarts. A manual step (ActionOther) on a
-// running broker counts as a restart.
+// stoppedBy returns the running brokers that p stops or restarts. It includes those that a manual step
+// (ActionOther) works on, because such a step may restart them.
 func (rp *remedyPlanner) stoppedBy(p Plan) (ids []int32) {
 	for _, id := range p.Brokers(finding.ActionStop, finding.ActionRestart, finding.ActionOther) {
 		isRunning := rp.view.IsLiveOrShuttingDown(id) || rp.hasUnparsableRegistration(id)
@@ -40,8 +41,8 @@ func (rp *remedyPlanner) stoppedBy(p Plan) (ids []int32) {
 	return ids
 }
 
-// replacesController reports whether p causes a controller failover. Unlike EndsController, it also
-// considers actions that can't be simulated.
+// replacesController reports whether p causes a controller failover, either by one of the changes that
+// a simulation would apply (EndsController) or by any other step that stops the controller's broker.
 func (rp *remedyPlanner) replacesController(p Plan) bool {
 	if rp.view.KRaft {
 		return false
@@ -62,7 +63,7 @@ func (rp *remedyPlanner) withInternalTopicsKept(p Plan) Plan {
 		return p
 	}
 
-	// With only pasted kafka-topics.sh output to go by, kstate can't give the command.
+	// With only pasted kafka-topics.sh output to go by, kstate can describe the step but can't give its command.
 	cancel := rp.cancelDeletion(beingDeleted...)
 	if rp.isPastedOutput() {
 		cancel = manualStep("%s (pass --zookeeper to see how)", cancel.Sentence())
@@ -105,44 +106,4 @@ func (rp *remedyPlanner) leavesStartupBlocker(p Plan) bool {
 		}
 	}
 	return false
-}
-
-// withIntactDiskCondition keeps p from starting a partition's last in-sync replica with an empty disk,
-// which would make the other replicas truncate their logs. If p starts such a broker, it gets a
-// condition such as "if broker 2 still has its data", and an alternative unless it already has one.
-func (rp *remedyPlanner) withIntactDiskCondition(p Plan) Plan {
-	// A manual step (ActionOther) on a broker that is down counts as a start.
-	var mustHaveData []int32
-	for _, id := range rp.downBrokersAmong(p.Brokers(finding.ActionStart, finding.ActionOther)) {
-		if !p.hasConditionOnBroker(id) && !rp.hasUnparsableRegistration(id) && rp.holdsLastCopy(id) {
-			mustHaveData = append(mustHaveData, id)
-		}
-	}
-	if len(mustHaveData) == 0 {
-		return p
-	}
-
-	if p.Else == nil {
-		p.Else = new(rp.postponeStartIfDiskLost(mustHaveData))
-	}
-	return withDiskCondition(p, mustHaveData, nil /* lost */)
-}
-
-// postponeStartIfDiskLost returns the plan for the case that one of the given brokers has lost its disk.
-func (rp *remedyPlanner) postponeStartIfDiskLost(brokers []int32) Plan {
-	var advice string
-	switch {
-	case rp.isPastedOutput():
-		advice = "pass --zookeeper to see what to do first"
-	case rp.view.KRaft:
-		advice = "elect other leaders first (kafka-leader-election.sh)"
-	default:
-		advice = "run kstate audit to see what to do first"
-	}
-	postpone := inspectionStep("do not start it yet, or the other replicas will delete their records: %s", advice)
-
-	if len(brokers) > 1 {
-		return postpone.withCondition("if one of them has lost its disk")
-	}
-	return withDiskCondition(postpone, nil /* kept */, brokers)
 }

@@ -14,37 +14,51 @@ import (
 // startBrokers is a Proposer that starts the dead brokers.
 func startBrokers(rp *remedyPlanner, _ []*finding.Finding) []Proposal { return rp.startProposals() }
 
-// proposeStarts returns the proposals that start the dead brokers. Call it through rp.startProposals,
-// which caches the result.
+// maxBrokersForSeparateStarts is the most dead brokers that are taken to have failed for unrelated
+// reasons, so that each group of them gets a plan of its own.
+const maxBrokersForSeparateStarts = ShortListLen
+
+// proposeStarts computes the proposals of startBrokers. startProposals caches the result.
 func (rp *remedyPlanner) proposeStarts() (proposals []Proposal) {
 	// While "kstate control" acts as the controller, its ID may look like that of a dead broker.
-	down := slices.DeleteFunc(rp.downBrokers(), rp.isOwnController)
-	if len(down) == 0 {
+	dead := slices.DeleteFunc(rp.downBrokers(), rp.isOwnController)
+	if len(dead) == 0 {
 		return nil
 	}
 
-	// If only a few brokers are down, they may have failed for unrelated reasons, so each group gets a plan.
-	if len(down) <= ShortListLen {
-		for remaining := down; len(remaining) > 0; {
-			group := rp.startGroup(remaining[:1])
-			proposals = append(proposals, Proposal{Plan: rp.startSafely(group)})
-			remaining = model.Without(remaining, group)
-		}
-		if len(proposals) == 1 {
-			return proposals // the only group has all the brokers
-		}
+	var groups [][]int32
+	if len(dead) <= maxBrokersForSeparateStarts {
+		groups = rp.splitIntoStartGroups(dead)
 	}
-	return append(proposals, Proposal{Plan: rp.startSafely(down), LastResort: true})
+	for _, group := range groups {
+		proposals = append(proposals, Proposal{Plan: rp.startSafely(group)})
+	}
+
+	// Some findings need all the brokers. A single group's plan starts them all already.
+	if len(groups) == 1 {
+		return proposals
+	}
+	return append(proposals, Proposal{Plan: rp.startSafely(dead), LastResort: true})
+}
+
+// splitIntoStartGroups returns groups that together include all the given dead brokers.
+func (rp *remedyPlanner) splitIntoStartGroups(dead []int32) (groups [][]int32) {
+	for len(dead) > 0 {
+		group := rp.startGroup(dead[:1])
+		groups = append(groups, group)
+		dead = model.Without(dead, group)
+	}
+	return groups
 }
 
 // startReportedBrokers is like startBrokers, but is for findings about the dead brokers themselves.
-// It offers each plan to the findings about the brokers that the plan starts, or prepares for the
-// next audit to start.
+// It offers each plan only to the findings about the brokers that the plan deals with.
 func startReportedBrokers(rp *remedyPlanner, findings []*finding.Finding) (proposals []Proposal) {
 	for _, proposal := range rp.startProposals() {
 		// The ISRs prove the start order safe, so offer the plan even if it can't be simulated.
 		proposal.Proven = true
 
+		// The plan may leave a broker's start to the next audit, but is still the first step for that broker.
 		covered := slices.Concat(proposal.Brokers(finding.ActionStart), proposal.postponedStarts)
 		for _, f := range findings {
 			if slices.Contains(covered, *f.Broker) {
@@ -89,7 +103,8 @@ func startReplicasBeforeElection(rp *remedyPlanner, findings []*finding.Finding)
 // auditToCompareLogs returns a step that reruns the audit to find the replica with the most records.
 // It comes before an unclean election, once all replicas are up.
 func (rp *remedyPlanner) auditToCompareLogs() Plan {
-	// If the input was the pasted output of a Kafka tool, the next audit also needs ZooKeeper's address.
+	// The step begins "run kstate audit again with --ask-brokers". If the input was the pasted output of
+	// a Kafka tool, the next audit also needs ZooKeeper's address.
 	if rp.isPastedOutput() {
 		return auditAgain().withTextAppended(" and --zookeeper to elect the replica with the most records")
 	}

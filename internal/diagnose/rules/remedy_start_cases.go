@@ -3,11 +3,9 @@ package rules
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"kstate/internal/util/text"
 	"kstate/model"
-	"kstate/model/finding"
 )
 
 // A dead broker that is in the ISR of an offline partition may hold the last copy of its records.
@@ -22,29 +20,19 @@ func (rp *remedyPlanner) startSafely(group []int32) Plan {
 		return sequence(rp.saveLogs(group), queryBeforeStarting(group))
 	}
 
-	// A broker whose logs such a deletion may have removed has an intact disk but no records, so no
-	// case about disks would fit it. Leave it to the next audit.
-	if maybeEmptied := rp.brokersToStartLast(group); maybeEmptied != nil {
-		others := model.Without(group, maybeEmptied)
-		return sequence(rp.startSafely(others), auditBeforeStarting(maybeEmptied))
+	// The deletion may have emptied some brokers. They have lost their records but not their disks, so
+	// none of the cases fits them. Start the others, and leave these to the next audit.
+	if startLast := rp.brokersToStartLast(group); len(startLast) > 0 {
+		others := model.Without(group, startLast)
+		return sequence(rp.startSafely(others), auditBeforeStarting(startLast))
 	}
 
 	holders := slices.DeleteFunc(slices.Clone(group), func(id int32) bool { return !rp.holdsLastCopy(id) })
 	if len(holders) == 0 {
 		return rp.startRegardlessOfDisks(group)
 	}
-
-	cases := []Plan{rp.startIfNoDiskLost(group, holders)}
-	switch {
-	case len(holders) == 2:
-		cases = append(cases,
-			rp.startIfDisksLost(group, holders, holders[:1]),
-			rp.startIfDisksLost(group, holders, holders[1:]))
-	case len(holders) > 2:
-		cases = append(cases, rp.startIfSomeDisksLost(holders)...)
-	}
-	cases = append(cases, rp.startIfDisksLost(group, holders, holders))
-	return firstThatApplies(cases...)
+	cases := diskLossCases{rp: rp, group: group, holders: holders}
+	return firstThatApplies(cases.all()...)
 }
 
 // startRegardlessOfDisks returns the plan for a group without holders. Its only alternative is for
@@ -52,6 +40,8 @@ func (rp *remedyPlanner) startSafely(group []int32) Plan {
 func (rp *remedyPlanner) startRegardlessOfDisks(group []int32) Plan {
 	plan := rp.startInOrder(group, rp.leaderlessPartitions())
 	plan.Else = rp.ifBrokersDoNotExist(group)
+
+	// "kstate control" acts as the controller under the ID lastStaticID, which may then look like a dead broker's.
 	if slices.Contains(group, lastStaticID) {
 		return plan.withCaveat(
 			fmt.Sprintf("only if you really have a broker %d, since kstate control also uses that id", lastStaticID))
@@ -59,99 +49,92 @@ func (rp *remedyPlanner) startRegardlessOfDisks(group []int32) Plan {
 	return plan
 }
 
-// startIfNoDiskLost returns the case in which all holders still have their data.
-func (rp *remedyPlanner) startIfNoDiskLost(group, holders []int32) Plan {
-	plan := rp.startInOrder(group, rp.leaderlessPartitions())
+// diskLossCases builds the plans that start a group of dead brokers, for each outcome of the holders' disks.
+type diskLossCases struct {
+	rp      *remedyPlanner
+	group   []int32 // the brokers to start
+	holders []int32 // those of them that may hold a last copy; never empty
+}
+
+// all returns every case, from no lost disk to the loss of them all.
+func (c diskLossCases) all() []Plan {
+	cases := []Plan{c.noneLost()}
+	switch {
+	case len(c.holders) == 2:
+		cases = append(cases, c.exactlyLost(c.holders[0]), c.exactlyLost(c.holders[1]))
+	case len(c.holders) > 2:
+		cases = append(cases, c.someOfManyLost()...)
+	}
+	return append(cases, c.exactlyLost(c.holders...))
+}
+
+// noneLost returns the case in which all holders still have their data.
+func (c diskLossCases) noneLost() Plan {
+	plan := c.rp.startInOrder(c.group, c.rp.leaderlessPartitions())
 
 	// If all the brokers are holders, they needn't be named twice: "start broker 2 if it still has its data".
-	if len(holders) == len(group) {
-		plan.trailingCondition = text.Pluralf(len(group), "if it still has its data", "if they still have their data")
+	if len(c.holders) == len(c.group) {
+		plan.trailingCondition = text.Pluralf(len(c.group),
+			"if it still has its data", "if they still have their data")
 	}
-	return withDiskCondition(plan, holders, nil)
+	return plan.ifDisksKept(c.holders...)
 }
 
-// startIfDisksLost returns the case in which exactly the holders in lost have lost their disks.
-func (rp *remedyPlanner) startIfDisksLost(group, holders, lost []int32) Plan {
-	needed := slices.DeleteFunc(slices.Clone(group), rp.canStayDown)
-	kept := model.Without(holders, lost)
-	return withDiskCondition(rp.startWithLostDisks(needed, lost), kept, lost)
+// exactlyLost returns the case in which the given holders, and no others, have lost their disks.
+func (c diskLossCases) exactlyLost(lost ...int32) Plan {
+	needed := slices.DeleteFunc(slices.Clone(c.group), c.rp.canStayDown)
+	kept := model.Without(c.holders, lost)
+	return withDiskCondition(c.rp.startWithLostDisks(needed, lost), kept, lost)
 }
 
-// startIfSomeDisksLost returns the cases in which some, but not all, of three or more holders have
-// lost their disks. There are too many combinations to list, so the plans start only the brokers that
-// still have their data, and the next audit covers the rest.
-//
-// The first plan is for human readers. The others are its machine-readable equivalent, and are marked
-// as coveredByPrevious so that text output omits them.
-func (rp *remedyPlanner) startIfSomeDisksLost(holders []int32) []Plan {
-	// Any of the brokers may start without the others, so no order can prevent an unclean election.
+// someOfManyLost returns the cases in which some, but not all, of three or more holders have lost their
+// disks. There are too many combinations to list, so the plans start only the brokers that still have
+// their data, and the next audit covers the rest.
+func (c diskLossCases) someOfManyLost() []Plan {
+	// Any of the holders may start without the others, so no order can prevent an unclean election.
 	var endangered []model.TopicPartition
-	for _, p := range rp.leaderlessPartitions() {
-		if overlap(p.riskyToStart, holders) {
+	for _, p := range c.rp.leaderlessPartitions() {
+		if overlap(p.riskyToStart, c.holders) {
 			endangered = append(endangered, p.TopicPartition)
 		}
 	}
-	disableUnclean := rp.disableUnclean(topicsOf(endangered))
+	disableUnclean := c.rp.disableUnclean(topicsOf(endangered))
 
-	forHumans := sequence(
-		rp.saveLogsBefore(start(holders...)),
+	forOperator := sequence(
+		c.rp.saveLogsBefore(start(c.holders...)),
 		disableUnclean,
 		manualStartStep(nil, "start only those that still have their data"),
 		auditAgain(),
 	)
-	cases := []Plan{forHumans.withCondition("if some of them have lost their disks")}
-	implied := Plan{coveredByPrevious: true, skipsSimulation: true}
+	cases := []Plan{forOperator.withCondition("if some of them have lost their disks")}
 
-	// If it takes a long series of commands to disable unclean election, don't repeat it for each
-	// broker. Give it once and leave the starts to the next audit, which won't need it.
-	if disableUnclean.hasSeries() {
-		return append(cases, sequence(implied, disableUnclean, auditAgain()))
-	}
-
-	for _, id := range holders {
-		startOne := sequence(implied, disableUnclean, start(id))
-		cases = append(cases, withDiskCondition(startOne, []int32{id}, nil))
+	// A program can't follow that wording, so it gets equivalent cases that the text output omits.
+	for _, forPrograms := range c.startEachIntactHolder(disableUnclean) {
+		forPrograms.coveredByPrevious = true
+		cases = append(cases, forPrograms.withoutSimulation())
 	}
 	return cases
 }
 
-// holdsLastCopy reports whether a dead broker is in the ISR of a replicated offline partition, so
-// that it could become the leader with whatever is on its disk. If the disk is empty, the other
-// replicas would truncate all their records.
-func (rp *remedyPlanner) holdsLastCopy(id int32) bool {
-	if rp.isZombie(id) {
-		return false // it is running on the same disk as before
+// startEachIntactHolder returns a case for each holder, which runs disableUnclean and starts that broker
+// if it still has its data. If disableUnclean is a long series of commands, it isn't repeated: a single
+// case runs it and leaves the starts to the next audit.
+func (c diskLossCases) startEachIntactHolder(disableUnclean Plan) (cases []Plan) {
+	if disableUnclean.hasSeries() {
+		return []Plan{sequence(disableUnclean, auditAgain())}
 	}
-	for _, p := range rp.leaderlessPartitions() {
-		// The ISR doesn't count if it will be emptied first, by the cancellation of the topic's deletion.
-		if len(p.replicas) > 1 && slices.Contains(p.deadInSync, id) && !rp.cancellationEmptiesISR(p.TopicPartition) {
-			return true
-		}
+	for _, id := range c.holders {
+		cases = append(cases, sequence(disableUnclean, start(id)).ifDisksKept(id))
 	}
-	return false
+	return cases
 }
 
 // canStayDown reports whether a recovery can go ahead without the broker. That is the case if the
 // broker may never have run and hosts no offline partition.
 func (rp *remedyPlanner) canStayDown(id int32) bool {
-	mayNeverHaveRun := rp.reassignmentsToUnusedBroker(id) != nil // it appears only as the target of reassignments
+	if rp.isKnownToHaveRun(id) {
+		return false
+	}
 	isOnBroker := func(p leaderlessPartition) bool { return slices.Contains(p.replicas, id) }
-	return mayNeverHaveRun && !slices.ContainsFunc(rp.leaderlessPartitions(), isOnBroker)
-}
-
-// withDiskCondition returns a copy of p that applies only if the brokers in kept still have their data and
-// the brokers in lost don't, as in "if broker 1 has lost its disk and broker 2 still has its data".
-func withDiskCondition(p Plan, kept, lost []int32) Plan {
-	var clauses []string
-	if len(lost) > 0 {
-		clauses = append(clauses,
-			text.Pluralf(len(lost), "%s has lost its disk", "%s have lost their disks", model.NameBrokers(lost)))
-	}
-	if len(kept) > 0 {
-		clauses = append(clauses,
-			text.Pluralf(len(kept), "%s still has its data", "%s still have their data", model.NameBrokers(kept)))
-	}
-
-	facts := append(factsAbout(finding.FactDiskLost, lost...), factsAbout(finding.FactDiskKept, kept...)...)
-	return p.withCondition("if "+strings.Join(clauses, " and "), facts...)
+	return !slices.ContainsFunc(rp.leaderlessPartitions(), isOnBroker)
 }

@@ -9,107 +9,57 @@ import (
 
 // This file finds an order in which dead brokers can start without causing an unclean election.
 // For example, if an offline partition allows unclean election and has replicas 1 and 2 but only 2 in
-// its ISR, then broker 2 must be up before broker 1 starts.
-
-// A leaderlessPartition describes an offline partition and the dead brokers whose start order affects its
-// next election.
-type leaderlessPartition struct {
-	model.TopicPartition
-	replicas []int32
-
-	// deadInSync are the dead brokers in the ISR, which hold all the records unless they lost their disks.
-	deadInSync []int32
-	// riskyToStart are the dead brokers whose start may cause an unclean election, until one of deadInSync is up.
-	riskyToStart []int32
-
-	awaitsElection bool // an in-sync replica is up, but the controller hasn't elected it
-	anyReplicaUp   bool // some replica is up, whether or not it is in sync
-}
-
-// needsUncleanElection reports whether the partition has several replicas but can't get a leader
-// from its ISR, no matter which brokers start.
-func (p leaderlessPartition) needsUncleanElection() bool {
-	return len(p.deadInSync) == 0 && !p.awaitsElection && len(p.replicas) > 1
-}
-
-// findLeaderless returns the offline partitions that have a state znode and aren't being deleted.
-// Call it through rp.leaderlessPartitions, which caches the result.
-func (rp *remedyPlanner) findLeaderless() []leaderlessPartition {
-	list := make([]leaderlessPartition, 0, rp.view.OfflinePartitionCount)
-	down := rp.downBrokers()
-	for t := range rp.view.Topics() {
-		if t.PartitionCounts[model.OfflinePartition] == 0 || rp.view.IsQueued(t.Name) {
-			continue
-		}
-		mayBeUnclean := rp.mayAllowUncleanElection(t.Name)
-
-		for n, p := range t.Partitions() {
-			if p.Leadership == nil || p.State != model.OfflinePartition {
-				continue
-			}
-			tp := model.TP(t.Name, n)
-			offline := leaderlessPartition{
-				TopicPartition: tp,
-				replicas:       p.Assignment.Replicas,
-				deadInSync:     rp.downBrokersAmong(rp.cleanElectionCandidates(p)),
-				awaitsElection: rp.hasOnlineCleanCandidate(tp),
-				anyReplicaUp:   len(rp.onlineReplicas(tp)) > 0,
-			}
-			if mayBeUnclean && !offline.awaitsElection && len(offline.replicas) > 1 {
-				offline.riskyToStart = rp.findRiskyToStart(&offline, down)
-			}
-			list = append(list, offline)
-		}
-	}
-	return list
-}
-
-// findRiskyToStart returns the dead brokers whose start may cause an unclean election for a partition
-// that allows one. The argument down lists all dead brokers.
-func (rp *remedyPlanner) findRiskyToStart(p *leaderlessPartition, down []int32) []int32 {
-	// The controller looks for leaders whenever any broker starts. So if an out-of-sync replica is up,
-	// or may be because the input doesn't show who is down, even a broker that doesn't host the
-	// partition can set off its election.
-	hasOutOfSyncReplica := len(p.deadInSync) < len(p.replicas)
-	outOfSyncMayBeUp := hasOutOfSyncReplica && !rp.view.ShowsWhoIsDown()
-	if p.anyReplicaUp || outOfSyncMayBeUp {
-		return model.Without(down, p.deadInSync)
-	}
-	return rp.downBrokersAmong(model.Without(p.replicas, p.deadInSync))
-}
+// its ISR, then broker 2 must be up before broker 1 starts. A leaderlessPartition records this by having
+// broker 2 in deadInSync and broker 1 in riskyToStart.
 
 // startGroup returns the dead brokers in ids, plus any other dead brokers that must be started in
 // the same plan for it to be safe. Two brokers belong together if they share an offline partition
 // or if one must start before the other.
 func (rp *remedyPlanner) startGroup(ids []int32) []int32 {
 	group := rp.downBrokersAmong(ids)
-	isLeftOut := func(id int32) bool { return !slices.Contains(group, id) && !rp.view.IsLiveOrShuttingDown(id) }
 
 	// A new member may link the group to further partitions, so repeat until it stops growing.
-	previousSize := 0
-	for len(group) > previousSize {
-		previousSize = len(group)
-		for _, p := range rp.leaderlessPartitions() {
-			if len(p.deadInSync) == 0 {
-				continue // no order can protect it
-			}
-			if !overlap(p.replicas, group) && !overlap(p.riskyToStart, group) {
-				continue // the group doesn't affect it
-			}
-			if slices.ContainsFunc(p.replicas, isLeftOut) || slices.ContainsFunc(p.riskyToStart, isLeftOut) {
-				group = rp.downBrokersAmong(slices.Concat(group, p.replicas, p.riskyToStart))
-			}
+	for {
+		extended := rp.extendStartGroup(group)
+		if len(extended) == len(group) {
+			break
 		}
+		group = extended
 	}
 
 	// A broker with an unparsable registration looks dead, but may be running.
 	return slices.DeleteFunc(group, rp.hasUnparsableRegistration)
 }
 
+// extendStartGroup returns group plus the dead brokers that matter to the same offline partitions.
+func (rp *remedyPlanner) extendStartGroup(group []int32) []int32 {
+	for _, p := range rp.leaderlessPartitions() {
+		orderCanProtect := len(p.deadInSync) > 0
+		isAffected := overlap(p.replicas, group) || overlap(p.riskyToStart, group)
+		if !orderCanProtect || !isAffected {
+			continue
+		}
+		if rp.hasDeadBrokerOutside(p.replicas, group) || rp.hasDeadBrokerOutside(p.riskyToStart, group) {
+			group = rp.downBrokersAmong(slices.Concat(group, p.replicas, p.riskyToStart))
+		}
+	}
+	return group
+}
+
+// hasDeadBrokerOutside reports whether ids includes a dead broker that isn't in group.
+func (rp *remedyPlanner) hasDeadBrokerOutside(ids, group []int32) bool {
+	for _, id := range ids {
+		if !slices.Contains(group, id) && !rp.view.IsLiveOrShuttingDown(id) {
+			return true
+		}
+	}
+	return false
+}
+
 // startInOrder returns a plan that starts the given brokers in an order that avoids unclean
-// elections in the given offline partitions. It assumes that the brokers still have their data.
-func (rp *remedyPlanner) startInOrder(ids []int32, offline []leaderlessPartition) Plan {
-	stages, unprotected := planStartStages(ids, offline)
+// elections in the given partitions. It assumes that the brokers still have their data.
+func (rp *remedyPlanner) startInOrder(ids []int32, partitions []leaderlessPartition) Plan {
+	stages, unprotected := planStartStages(ids, partitions)
 
 	plan := rp.disableUnclean(topicsOf(unprotected))
 	for i, stage := range stages {
@@ -120,6 +70,7 @@ func (rp *remedyPlanner) startInOrder(ids []int32, offline []leaderlessPartition
 		}
 	}
 
+	// A long list of stages is tedious to follow, so tell the operator when it can be ignored.
 	if len(stages) > ShortListLen {
 		return plan.withCaveat("the order matters only if unclean election is enabled for the brokers or a topic")
 	}
@@ -151,41 +102,47 @@ func (rp *remedyPlanner) startLastStage(ids []int32) Plan {
 // broker never makes another unsafe. If none exists, the second result lists the partitions for
 // which unclean election must be disabled.
 func planStartStages(
-	ids []int32, offline []leaderlessPartition,
+	ids []int32, partitions []leaderlessPartition,
 ) (stages [][]int32, unprotected []model.TopicPartition) {
-	// The order matters to a partition if a broker that is risky for it is to start. It can protect
-	// the partition only if one of its in-sync replicas is to start too.
-	var awaitingInSync []*leaderlessPartition
-	for i := range offline {
-		p := &offline[i]
-		if !overlap(p.riskyToStart, ids) {
-			continue
-		}
-		if overlap(p.deadInSync, ids) {
-			awaitingInSync = append(awaitingInSync, p)
-		} else {
-			unprotected = append(unprotected, p.TopicPartition)
-		}
-	}
+	atRisk, unprotected := partitionsAtRiskFromStarts(ids, partitions)
 
 	for remaining := ids; len(remaining) > 0; {
-		stage := brokersSafeToStart(remaining, awaitingInSync)
+		stage := brokersSafeToStart(remaining, atRisk)
 
 		// If no broker is safe to start, give up on those partitions and start all the rest together.
 		if len(stage) == 0 {
-			for _, p := range awaitingInSync {
+			for _, p := range atRisk {
 				unprotected = append(unprotected, p.TopicPartition)
 			}
-			stage = remaining
+			return append(stages, remaining), unprotected
 		}
 
 		stages = append(stages, stage)
 		remaining = model.Without(remaining, stage)
-		awaitingInSync = slices.DeleteFunc(awaitingInSync, func(p *leaderlessPartition) bool {
-			return overlap(p.deadInSync, stage)
-		})
+
+		// A partition is safe once one of its in-sync replicas is up.
+		atRisk = slices.DeleteFunc(atRisk, func(p *leaderlessPartition) bool { return overlap(p.deadInSync, stage) })
 	}
 	return stages, unprotected
+}
+
+// partitionsAtRiskFromStarts returns the partitions in which starting the given brokers may cause an
+// unclean election. The right order can protect a partition only if ids includes one of its in-sync replicas.
+func partitionsAtRiskFromStarts(
+	ids []int32, partitions []leaderlessPartition,
+) (protectable []*leaderlessPartition, unprotected []model.TopicPartition) {
+	for i := range partitions {
+		p := &partitions[i]
+		if !overlap(p.riskyToStart, ids) {
+			continue
+		}
+		if overlap(p.deadInSync, ids) {
+			protectable = append(protectable, p)
+		} else {
+			unprotected = append(unprotected, p.TopicPartition)
+		}
+	}
+	return protectable, unprotected
 }
 
 // brokersSafeToStart returns the brokers in ids whose start can't cause an unclean election in any
