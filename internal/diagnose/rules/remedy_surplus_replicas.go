@@ -10,8 +10,8 @@ import (
 // replicas. If a broker with such a surplus replica is gone for good, the replica can simply be
 // dropped. Replacing it would replicate data needlessly.
 
-// partitionsWithSurplusOn returns those of the partitions that have their intended number of in-sync replicas
-// even without goneBrokers. It returns nil if the cluster is known to run Kafka 2.4 or later.
+// partitionsWithSurplusOn returns those of the partitions that have their intended number of in-sync
+// replicas even without goneBrokers. It looks for them only if the cluster may be older than Kafka 2.4.
 func (rp *remedyPlanner) partitionsWithSurplusOn(
 	goneBrokers []int32, partitions []model.TopicPartition,
 ) (surplus []model.TopicPartition) {
@@ -19,20 +19,11 @@ func (rp *remedyPlanner) partitionsWithSurplusOn(
 		return nil
 	}
 
-	// usualCount caches each topic's most common number of replicas. It holds 0 for a topic whose
-	// partitions all have the same number, so that none of them counts as having a surplus.
-	usualCount := map[string]int{}
+	majorityCounts := rp.majorityReplicaCounts(topicsOf(partitions))
 	for _, tp := range partitions {
-		if _, cached := usualCount[tp.Topic]; !cached {
-			usualCount[tp.Topic] = replicaCountsOf(rp.view.Topic(tp.Topic)).mostCommon()
-		}
-
 		p := rp.view.Partition(tp)
-		intended := usualCount[tp.Topic]
-		if p.Reassigning && rp.predatesKafka24() {
-			intended = len(p.Assignment.Target())
-		}
-		if intended == 0 || !p.IsOnline() {
+		intended, known := rp.intendedReplicaCount(p, majorityCounts[tp.Topic])
+		if !known || !p.IsOnline() {
 			continue
 		}
 
@@ -42,6 +33,30 @@ func (rp *remedyPlanner) partitionsWithSurplusOn(
 		}
 	}
 	return surplus
+}
+
+// majorityReplicaCounts returns the most common number of replicas among each topic's partitions. It omits
+// a topic whose partitions all have the same number, because none of them stands out as having too many.
+func (rp *remedyPlanner) majorityReplicaCounts(topics []string) map[string]int {
+	majorityCounts := map[string]int{}
+	for _, topic := range topics {
+		if differingCounts := replicaCountsOf(rp.view.Topic(topic)); differingCounts != nil {
+			majorityCounts[topic] = differingCounts.mostCommon()
+		}
+	}
+	return majorityCounts
+}
+
+// intendedReplicaCount returns how many replicas p should have. majorityCount is the entry for p's topic
+// in majorityReplicaCounts, or 0 if there is none.
+func (rp *remedyPlanner) intendedReplicaCount(p *model.Partition, majorityCount int) (count int, known bool) {
+	// A controller that is certainly older than 2.4 can't replace a running reassignment, so the plan will
+	// abandon it. That leaves more replicas than its target has.
+	if p.Reassigning && rp.predatesKafka24() {
+		targetCount := len(p.Assignment.Target())
+		return targetCount, targetCount > 0
+	}
+	return majorityCount, majorityCount > 0
 }
 
 // dropSurplus returns a plan that removes goneBrokers from the partitions without replacing them.

@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"kstate/internal/cluster/state"
-	"kstate/internal/util/text"
 	"kstate/model"
 	"kstate/model/finding"
 )
@@ -19,23 +18,25 @@ import (
 //   - One log has another ID. It is left from an earlier topic with the same name, and must be removed.
 //   - All logs agree, but ZooKeeper has another ID. That ID has changed, and must be restored.
 //   - All IDs match. The cause lies elsewhere.
+//
+// withCondition puts an "if" before a whole alternative. An "if" that applies to only one step of a
+// sequence is appended to that step's text.
 
 // fixIgnoredRequest returns the plan for a leader that received the controller's request for tp but
-// didn't act on it.
+// didn't act on it. The operator reads the leader's state-change.log, and then restarts the leader unless
+// the topic IDs differ.
 func (rp *remedyPlanner) fixIgnoredRequest(broker int32, tp model.TopicPartition) Plan {
 	if !rp.hasTopicID(tp.Topic) {
-		return sequence(
-			findCause(broker, "an outdated epoch or a log error", stateChangeLog),
-			rp.restart(broker).withTextAppended(" if it has logged either of those"),
-		).withoutSimulation()
+		readLog := findCause(broker, "an outdated epoch or a log error", stateChangeLog)
+		restart := rp.restart(broker).withTextAppended(" if it has logged either of those")
+		return sequence(readLog, restart).withoutSimulation()
 	}
 
-	restart := sequence(
-		findCause(broker, "a changed topic id, an outdated epoch or a log error", stateChangeLog),
-		rp.compareTopicIDs(rp.firstRejectedPartition(broker, tp)),
-		rp.restart(broker).withTextAppended(" if the ids are the same"),
-	).withoutSimulation()
-	return firstThatApplies(restart, rp.restoreTopicIDIfChanged(tp.Topic))
+	readLog := findCause(broker, "a changed topic id, an outdated epoch or a log error", stateChangeLog)
+	compareIDs := rp.compareTopicIDs(rp.firstRejectedPartition(broker, tp))
+	restart := rp.restart(broker).withTextAppended(" if the ids are the same")
+	restartIfIDsMatch := sequence(readLog, compareIDs, restart).withoutSimulation()
+	return firstThatApplies(restartIfIDsMatch, rp.restoreTopicIDIfChanged(tp.Topic))
 }
 
 // firstRejectedPartition returns the first partition of tp's topic for which the broker rejects requests,
@@ -52,7 +53,8 @@ func (rp *remedyPlanner) firstRejectedPartition(broker int32, tp model.TopicPart
 // removeOldLog returns the plans for a log that the broker has on disk but doesn't serve, probably
 // because it belongs to an earlier topic.
 func (rp *remedyPlanner) removeOldLog(broker int32, tp model.TopicPartition, log state.Log) []Plan {
-	moveLogs := rp.moveUnservedLogs(broker, rp.groupUnservedLogs(broker, tp, log))
+	partitions := rp.unservedPartitionsWith(broker, tp)
+	moveLogs := rp.moveLogsIfOld(broker, partitions, rp.moveLogsStep(broker, partitions, log))
 	if model.IsInternalTopic(tp.Topic) {
 		return []Plan{moveLogs} // never suggest deleting one of Kafka's own topics
 	}
@@ -64,67 +66,60 @@ func (rp *remedyPlanner) removeOldLog(broker int32, tp model.TopicPartition, log
 	return []Plan{moveLogs, recreate}
 }
 
-// An unservedLogGroup describes the logs of one topic that a broker has on disk but doesn't serve. They
-// all get the same plan, so that a single restart covers them.
-type unservedLogGroup struct {
-	first   model.TopicPartition
-	count   int
-	folders string // the path of the only log, or a list such as "2 folders (orders-0, orders-1)"
-}
-
-// groupUnservedLogs returns the group to which log, the broker's unserved log for tp, belongs. Only
-// partitions that are assigned to the broker are added to it.
-func (rp *remedyPlanner) groupUnservedLogs(broker int32, tp model.TopicPartition, log state.Log) unservedLogGroup {
+// unservedPartitionsWith returns the partitions to repair together with tp, so that a single restart covers
+// them all. These are the topic's partitions that are assigned to the broker, and whose logs it has but
+// doesn't serve. If there aren't several, it returns tp alone.
+func (rp *remedyPlanner) unservedPartitionsWith(broker int32, tp model.TopicPartition) []model.TopicPartition {
 	var unserved []model.TopicPartition
 	for n, p := range rp.view.Topic(tp.Topic).Partitions() {
 		other := model.TP(tp.Topic, n)
-		otherLog, found := rp.answers().Log(broker, other)
-		if found && otherLog.Unserved && slices.Contains(p.Assignment.Replicas, broker) {
+		log, found := rp.answers().Log(broker, other)
+		if found && log.Unserved && slices.Contains(p.Assignment.Replicas, broker) {
 			unserved = append(unserved, other)
 		}
 	}
 
 	if len(unserved) <= 1 {
-		return unservedLogGroup{first: tp, count: 1, folders: rp.logPath(broker, tp, log)}
+		return []model.TopicPartition{tp}
 	}
-	return unservedLogGroup{
-		first:   unserved[0],
-		count:   len(unserved),
-		folders: fmt.Sprintf("%d folders (%s)", len(unserved), partitionDirNames(unserved)),
-	}
+	return unserved
 }
 
-// logPath returns the path of a partition's log on the given broker.
-func (rp *remedyPlanner) logPath(id int32, tp model.TopicPartition, log state.Log) string {
-	return path.Join(logDirPath(rp.answer(id), log), tp.String())
+// moveLogsStep returns a step that moves the partitions' logs out of the broker's log directory. If there
+// is only one partition, log must be its log.
+func (rp *remedyPlanner) moveLogsStep(broker int32, partitions []model.TopicPartition, log state.Log) Plan {
+	if len(partitions) == 1 {
+		logPath := path.Join(logDirPath(rp.answer(broker), log), partitions[0].String())
+		return manualStartStep([]int32{broker},
+			"stop broker %d, move %s out of its log directory, and start it again", broker, logPath)
+	}
+	return manualStartStep([]int32{broker},
+		"stop broker %d, move %d folders (%s) out of its log directory, and start it again",
+		broker, len(partitions), partitionDirNames(partitions))
 }
 
-// moveUnservedLogs returns a plan that moves the logs out of the broker's log directory, with
-// alternatives in case they turn out not to be from an earlier topic.
-func (rp *remedyPlanner) moveUnservedLogs(broker int32, logs unservedLogGroup) Plan {
-	topic := logs.first.Topic
-	move := manualStartStep([]int32{broker},
-		"stop broker %d, move %s out of its log directory, and start it again", broker, logs.folders)
-
-	if !rp.hasTopicID(topic) {
-		return firstThatApplies(
-			sequence(findCause(broker, "an old log or an error loading it", stateChangeLog), move),
-			clearUnfinishedDeletion().
-				withCondition("if the controller's state-change.log shows the replica in ReplicaDeletionSuccessful"),
-		)
+// moveLogsIfOld returns a plan that checks whether the partitions' logs are from an earlier topic, and then
+// takes moveStep. It has alternatives in case they aren't. All the partitions belong to one topic.
+func (rp *remedyPlanner) moveLogsIfOld(broker int32, partitions []model.TopicPartition, moveStep Plan) Plan {
+	first := partitions[0]
+	if !rp.hasTopicID(first.Topic) {
+		readLog := findCause(broker, "an old log or an error loading it", stateChangeLog)
+		clearDeletion := clearUnfinishedDeletion().
+			withCondition("if the controller's state-change.log shows the replica in ReplicaDeletionSuccessful")
+		return firstThatApplies(sequence(readLog, moveStep), clearDeletion)
 	}
 
-	ifOld := text.Pluralf(logs.count, "if that log is from an earlier topic", "if those logs are from an earlier topic")
-	moveIfOld := sequence(
-		findCause(broker, "an old log or a changed topic id", stateChangeLog),
-		rp.compareTopicIDs(logs.first),
-		move.withTextAppended(", %s", ifOld),
-	)
-	return firstThatApplies(
-		moveIfOld,
-		rp.restoreTopicIDIfChanged(topic),
-		clearUnfinishedDeletion().withCondition("if all topic ids are the same"),
-	)
+	if len(partitions) == 1 {
+		moveStep = moveStep.withTextAppended(", if that log is from an earlier topic")
+	} else {
+		moveStep = moveStep.withTextAppended(", if those logs are from an earlier topic")
+	}
+	readLog := findCause(broker, "an old log or a changed topic id", stateChangeLog)
+	moveIfOld := sequence(readLog, rp.compareTopicIDs(first), moveStep)
+
+	restoreID := rp.restoreTopicIDIfChanged(first.Topic)
+	clearDeletion := clearUnfinishedDeletion().withCondition("if all topic ids are the same")
+	return firstThatApplies(moveIfOld, restoreID, clearDeletion)
 }
 
 // compareTopicIDs returns a step that compares the topic ID in ZooKeeper with the IDs on the brokers' disks.
