@@ -14,6 +14,14 @@ import (
 // znode /admin/delete_topics/<topic>, which asks the controller to delete the topic. The controller
 // removes it once the topic is gone, or at once if deletion is disabled.
 
+// Kinds of findings about deletion markers.
+const (
+	DeletionDisabled         Kind = "deletion-disabled"
+	DeletionDropped          Kind = "deletion-dropped"
+	StaleDeleteMarker        Kind = "stale-delete-marker"
+	DeleteMarkerNotRemovable Kind = "delete-marker-not-removable"
+)
+
 var deletionDisabledRule = Rule{
 	Kind:         DeletionDisabled,
 	Severity:     finding.SeverityWarning,
