@@ -2,7 +2,6 @@ package rules
 
 import (
 	"fmt"
-	"slices"
 	"strconv"
 
 	"kstate/internal/cluster/state"
@@ -21,7 +20,6 @@ import (
 // Kinds of findings about Kafka's internal topics.
 const (
 	InternalTopicDeleting      Kind = "internal-topic-deleting"
-	CoordinatorUnavailable     Kind = "coordinator-unavailable"
 	InternalTopicNotCreatable  Kind = "internal-topic-not-creatable"
 	InternalTopicSingleReplica Kind = "internal-topic-single-replica"
 )
@@ -70,95 +68,6 @@ func explainInternalTopicDeleting(e *explanationBuilder, f *finding.Finding, cau
 	cause.Evidence = []finding.Evidence{e.markerEvidence(f.Topic)}
 }
 
-var coordinatorUnavailableRule = Rule{
-	Kind:     CoordinatorUnavailable,
-	Severity: finding.SeverityError,
-	Needs:    state.Assignments | state.States,
-	Description: "partitions of `__consumer_offsets` or `__transaction_state` are offline or rejecting writes, " +
-		"so the consumer groups or transactions that use them stall",
-	CheckTopic:  findCoordinatorUnavailable,
-	PendingTask: coordinatorUnavailableTask,
-	Explain:     explainCoordinatorUnavailable,
-	Remedies:    []Proposer{startBrokers, moveControllerElsewhere, perFinding(fixCoordinatorUnavailable)},
-	IsFixed: func(after *knownCluster, f *finding.Finding) bool {
-		return after.view.KnowsTopic(f.Topic) && after.unwritablePartitions(f.Topic) == nil
-	},
-}
-
-// findCoordinatorUnavailable reports all of t's unwritable partitions in one finding:
-//
-//	about 33% of the consumer groups are without a working coordinator and cannot make progress on any topic:
-//	__consumer_offsets is not accepting writes to partitions 2,5
-//
-// The root cause, the explanation and the remedies are those of the first of these partitions.
-func findCoordinatorUnavailable(pass *checkPass, t *model.Topic) {
-	unwritable := pass.unwritablePartitions(t.Name)
-	if len(unwritable) == 0 {
-		return
-	}
-
-	var fullNames []string
-	for _, n := range unwritable {
-		fullNames = append(fullNames, model.TP(t.Name, n).String())
-	}
-	first := t.Partition(unwritable[0])
-
-	info := internalTopics[t.Name]
-	affectedClients := info.shareOfClients(len(unwritable), t)
-	pass.report(finding.Finding{
-		Topic:    t.Name,
-		Headline: fmt.Sprintf("%s are without a working coordinator", affectedClients),
-		Text: text.Pluralf(len(unwritable),
-			"%s are without a working coordinator and %s: %s is not accepting writes to partition %s",
-			"%s are without a working coordinator and %s: %s is not accepting writes to partitions %s",
-			affectedClients, info.effectOfNoCoordinator, t.Name, text.FirstOf(unwritable, maxItemsShown, ",")),
-		Because:  pass.firstDownBrokerCauseID(slices.Concat(first.ISR(), first.Assignment.Replicas)),
-		Reported: &finding.Reported{Partitions: fullNames},
-	})
-}
-
-// coordinatorUnavailableTask returns the controller's task of creating f's topic, if all the unwritable
-// partitions are still being created. Otherwise it returns zero values.
-func coordinatorUnavailableTask(c *knownCluster, f *finding.Finding) (task state.TaskID, progressText string) {
-	if !c.view.KnowsTopic(f.Topic) {
-		return state.TaskID{}, ""
-	}
-	for _, n := range c.unwritablePartitions(f.Topic) {
-		if !c.znodes.IsBeingCreated(model.TP(f.Topic, n)) {
-			return state.TaskID{}, ""
-		}
-	}
-	return topicTask(state.CreateTopic, f), f.Topic + " is being created"
-}
-
-func explainCoordinatorUnavailable(e *explanationBuilder, f *finding.Finding, cause *finding.Cause) {
-	tp := model.TP(f.Topic, e.unwritablePartitions(f.Topic)[0])
-	p := e.view.Partition(tp)
-	cause.Blocking = true
-	cause.Evidence = []finding.Evidence{e.stateEvidence(tp)}
-
-	// An online partition needs more replicas in sync. Any other needs a replica that may lead.
-	neededBrokers := outOfSync(p)
-	if p.State != model.OnlinePartition {
-		neededBrokers = e.cleanElectionCandidates(p)
-	}
-
-	// If none of those replicas is offline, the cause lies elsewhere. Suggest "kstate why" for the partition.
-	if offline, _ := e.offlineEvidence(tp, neededBrokers); len(offline) == 0 {
-		cause.Remedies = seePartitionHint(tp)
-	}
-}
-
-// fixCoordinatorUnavailable returns the plans for a partition that has a leader but too few in-sync replicas.
-func fixCoordinatorUnavailable(rp *remedyPlanner, f *finding.Finding) []Plan {
-	tp := model.TP(f.Topic, rp.unwritablePartitions(f.Topic)[0])
-	p := rp.view.Partition(tp)
-	if !p.IsOnline() {
-		return nil
-	}
-	return append(rp.letCatchUp(tp, p), rp.meetMinISR(tp, p)...)
-}
-
 var internalTopicNotCreatableRule = Rule{
 	Kind:     InternalTopicNotCreatable,
 	Severity: finding.SeverityError,
@@ -200,14 +109,12 @@ func (pass *checkPass) reportInternalTopicNotCreatable(topic string, factor, liv
 		factorText = fmt.Sprintf("%d (Kafka's default, since your settings don't specify it)", factor)
 	}
 
-	f := finding.Finding{
-		Topic:    topic,
-		Headline: fmt.Sprintf("no %s can start", info.clientKind),
-		Text: text.Pluralf(live,
-			"no %s can start: %s cannot be created, because %s is %s and only %d broker is up",
-			"no %s can start: %s cannot be created, because %s is %s and only %d brokers are up",
-			info.clientKind, topic, info.factorSetting, factorText, live),
-	}
+	brokersAreUp := text.Pluralf(live, "%d broker is up", "%d brokers are up", live)
+
+	f := finding.Finding{Topic: topic}
+	f.Headline = fmt.Sprintf("no %s can start", info.clientKind)
+	f.Text = fmt.Sprintf("%s: %s cannot be created, because %s is %s and only %s",
+		f.Headline, topic, info.factorSetting, factorText, brokersAreUp)
 	if info.optional {
 		f.Severity = finding.SeverityInfo // many clusters never need the topic
 	}
@@ -244,8 +151,7 @@ func findInternalTopicSingleReplica(pass *checkPass, t *model.Topic) {
 	if !isInternal || pass.view.IsQueued(t.Name) {
 		return
 	}
-	clusterSize := len(pass.view.Live()) + len(pass.downBrokers())
-	if clusterSize < 2 || !hasSingleReplicaPartition(t) {
+	if pass.countLiveAndDownBrokers() < 2 || !hasSingleReplicaPartition(t) {
 		return
 	}
 
@@ -271,13 +177,16 @@ func hasSingleReplicaPartition(t *model.Topic) bool {
 	return false
 }
 
-func fixInternalTopicSingleReplica(rp *remedyPlanner, f *finding.Finding) Plan {
-	down := rp.downBrokers()
-	clusterSize := len(rp.view.Live()) + len(down)
+func (c *knownCluster) countLiveAndDownBrokers() int {
+	return len(c.view.Live()) + len(c.downBrokers())
+}
 
-	plan := rp.addReplicas(f.Topic, min(usualReplicationFactor, clusterSize))
-	if len(down) > 0 {
+func fixInternalTopicSingleReplica(rp *remedyPlanner, f *finding.Finding) Plan {
+	plan := rp.addReplicas(f.Topic, min(usualReplicationFactor, rp.countLiveAndDownBrokers()))
+	if len(rp.downBrokers()) > 0 {
 		plan = sequence(waitStep("wait until all brokers are up"), plan)
 	}
+
+	// Operators may expect a setting such as offsets.topic.replication.factor to add the replicas.
 	return plan.withoutSimulation().withCaveat("the broker setting applies only when the topic is created")
 }
