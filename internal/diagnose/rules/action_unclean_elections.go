@@ -3,16 +3,14 @@ package rules
 import (
 	"encoding/json"
 	"fmt"
-	"slices"
 
 	"kstate/model"
 	"kstate/model/command"
 	"kstate/model/finding"
 )
 
-// This file builds the plans that run unclean elections. From Kafka 2.4 on, an election can be
-// requested for single partitions (requestUnclean). Before that, it takes a topic config and a controller
-// move (allowUncleanOnce).
+// This file builds the plans that run unclean elections. From Kafka 2.4 on, an admin request does that for single
+// partitions (requestUnclean). Before that, it takes a topic config (electUncleanByConfig).
 
 // wideElectionCaveat applies to a command that selects a whole topic or cluster instead of naming the partitions.
 const wideElectionCaveat = "the election will also cover partitions that go offline before you run it, so check its plan"
@@ -21,41 +19,34 @@ const wideElectionCaveat = "the election will also cover partitions that go offl
 // must be sorted. Set noOthersOffline if no other partitions will be offline when the plan runs.
 // The command can then select a whole topic or the whole cluster instead of naming many partitions.
 func (ab *actionBuilder) electUnclean(partitions []model.TopicPartition, noOthersOffline bool) Plan {
-	risk := ab.markRecordsAtRisk(partitions)
-	warnings := sequence(risk, ab.suggestComparingLogs(risk.mayLoseRecords)).withCaveat(ab.shorterLogCaveat(partitions))
-
+	warnings := ab.uncleanElectionWarnings(partitions)
 	if ab.mayPredate24() {
-		topics := topicsOf(partitions)
-		return sequence(warnings, ab.putBestFirst(topics), ab.allowUncleanOnce(topics))
+		return sequence(warnings, ab.electUncleanByConfig(topicsOf(partitions)))
 	}
 
 	byTopic := groupByTopic(partitions)
-	tooManyTopics := len(byTopic) > maxSeparateCommands
-	if tooManyTopics && noOthersOffline {
-		return sequence(warnings, ab.requestUnclean(partitions, []string{"--all"})).withCaveat(wideElectionCaveat)
+	if len(byTopic) > maxSeparateCommands && noOthersOffline {
+		wholeCluster := ab.requestUnclean(partitions, []string{"--all"}).withCaveat(wideElectionCaveat)
+		return sequence(warnings, wholeCluster)
 	}
 
-	// Use one command for each topic. Many commands are shown as one step, and simulated as one batch.
+	// Use one command for each topic.
 	var steps []Plan
 	for _, ofTopic := range byTopic {
-		steps = append(steps, ab.requestUncleanInTopic(ofTopic, noOthersOffline))
-	}
-	elections := series(steps, "run an unclean election for %s", NamePartitions(partitions)).
-		withBatchedChanges(uncleanRequest(partitions...))
-	return sequence(warnings, elections)
-}
-
-// requestUncleanInTopic calls requestUnclean for partitions of one topic. The command names each of them, unless
-// there are too many and the topic's name selects the same ones.
-func (ab *actionBuilder) requestUncleanInTopic(partitions []model.TopicPartition, noOthersOffline bool) Plan {
-	topic := ab.view.Topic(partitions[0].Topic)
-	if len(partitions) > maxSeparateCommands {
-		coversAllOffline := noOthersOffline || len(partitions) == topic.PartitionCounts[model.OfflinePartition]
-		if coversAllOffline {
-			return ab.requestUnclean(partitions, option("--topic", topic.Name)).withCaveat(wideElectionCaveat)
+		topic := ab.view.Topic(ofTopic[0].Topic)
+		tooManyToName := len(ofTopic) > maxSeparateCommands
+		coversAllOffline := noOthersOffline || len(ofTopic) == topic.PartitionCounts[model.OfflinePartition]
+		if tooManyToName && coversAllOffline {
+			wholeTopic := ab.requestUnclean(ofTopic, option("--topic", topic.Name)).withCaveat(wideElectionCaveat)
+			steps = append(steps, wholeTopic)
+		} else {
+			steps = append(steps, ab.requestUnclean(ofTopic, partitionOptions(ofTopic...)))
 		}
 	}
-	return ab.requestUnclean(partitions, partitionOptions(partitions...))
+
+	// If there are many commands, show them as one step and simulate them as one batch.
+	elections := series(steps, "run an unclean election for %s", NamePartitions(partitions))
+	return sequence(warnings, elections.withBatchedChanges(simulatedUncleanElection(partitions...)))
 }
 
 // requestUnclean returns a plan that requests an unclean election for the given partitions, in which Kafka chooses
@@ -68,7 +59,7 @@ func (ab *actionBuilder) requestUnclean(partitions []model.TopicPartition, scope
 		description = fmt.Sprintf("elect a leader for %s only", partitions[0])
 	}
 
-	shellCommand, dashboardCommands := ab.uncleanElectionCommands(partitions, scopeFlags)
+	shellCommand, dashboardCommands := ab.commandsToElectKafkasChoice(partitions, scopeFlags)
 	plan := planOf(action{
 		kind:              ElectUnclean,
 		verb:              finding.ActionRun,
@@ -76,17 +67,19 @@ func (ab *actionBuilder) requestUnclean(partitions []model.TopicPartition, scope
 		qualifier:         names, // a command with --all doesn't show which partitions may lose records
 		command:           shellCommand,
 		dashboardCommands: dashboardCommands,
-		changes:           []finding.Change{uncleanRequest(partitions...)},
+		changes:           []finding.Change{simulatedUncleanElection(partitions...)},
 	})
 
-	if !ab.releases().Has(model.IBP_2_4_IV0) {
-		return plan.withCaveat("before Kafka 2.4, enable unclean election for the topic and move the controller instead")
+	// The request is also proposed if kstate knows too little about the brokers' release to be sure that it works.
+	if ab.releases().Has(model.IBP_2_4_IV0) {
+		return plan
 	}
-	return plan
+	return plan.withCaveat("before Kafka 2.4, enable unclean election for the topic and move the controller instead")
 }
 
-// uncleanElectionCommands returns the commands for requestUnclean. The dashboard gets one only for a single partition.
-func (ab *actionBuilder) uncleanElectionCommands(
+// commandsToElectKafkasChoice returns the commands for an unclean election in which Kafka chooses the leaders. The
+// dashboard gets one only for a single partition.
+func (ab *actionBuilder) commandsToElectKafkasChoice(
 	partitions []model.TopicPartition, scopeFlags []string,
 ) (commandLine, []command.Command) {
 	elect := ab.asAdminRequest(kstate("elect run --strategy unclean", scopeFlags))
@@ -97,105 +90,28 @@ func (ab *actionBuilder) uncleanElectionCommands(
 	// Without --leader, "kstate elect run" would elect the replica with the best log. If Kafka would choose
 	// another one, the command must name Kafka's choice to match the simulation.
 	tp := partitions[0]
-	if better, found := ab.findBetterReplica(tp); found {
-		kafkasChoice := better.insteadOf
-		return ab.uncleanLeaderCommand(tp, kafkasChoice), dashboardUncleanLeader(tp, kafkasChoice)
+	if reordering, needed := ab.neededReordering(tp); needed {
+		return ab.commandsToElectReplica(tp, reordering.kafkasChoice)
 	}
 	return elect, dashboardElection(model.OfflineUncleanStrategy, model.PartitionAsSubject(tp))
 }
 
-// uncleanLeaderCommand returns the command that makes the given out-of-sync replica the leader of tp.
-func (ab *actionBuilder) uncleanLeaderCommand(tp model.TopicPartition, leader int32) commandLine {
-	leaderFlag := option("--leader", fmt.Sprint(leader))
-	return ab.asAdminRequest(kstate("elect run --strategy unclean", leaderFlag, partitionOptions(tp)))
-}
-
-// dashboardUncleanLeader returns the dashboard's equivalent of uncleanLeaderCommand.
-func dashboardUncleanLeader(tp model.TopicPartition, leader int32) []command.Command {
-	return []command.Command{command.MoveLeaders{
+// commandsToElectReplica returns the commands that make the given out-of-sync replica the leader of tp.
+func (ab *actionBuilder) commandsToElectReplica(
+	tp model.TopicPartition, leader int32,
+) (commandLine, []command.Command) {
+	inShell := kstate("elect run --strategy unclean", option("--leader", fmt.Sprint(leader)), partitionOptions(tp))
+	inDashboard := command.MoveLeaders{
 		Goal:    command.NamedLeader,
 		Scope:   model.Scope{Subject: model.PartitionAsSubject(tp)},
 		Leader:  leader,
 		Unclean: true,
-	}}
+	}
+	return ab.asAdminRequest(inShell), []command.Command{inDashboard}
 }
 
-// uncleanRequest returns a simulated request for an unclean election of the given partitions.
-func uncleanRequest(partitions ...model.TopicPartition) finding.Change {
+// simulatedUncleanElection returns the change that simulates an unclean election of the given partitions.
+func simulatedUncleanElection(partitions ...model.TopicPartition) finding.Change {
 	names, _ := json.Marshal(partitionNames(partitions)) // can't fail for strings
 	return finding.Change{Do: "elect", Strategy: model.OfflineUncleanStrategy.String(), Partitions: names}
-}
-
-// allowUncleanOnce returns a plan that enables unclean election for the given topics, moves the
-// controller and disables the setting again. Unlike an unclean election request, which needs Kafka
-// 2.4, this works on every release. The controller has to move because before 2.1 it doesn't react
-// to the config change. Kafka 2.1: KafkaController.TopicUncleanLeaderElectionEnable.
-func (ab *actionBuilder) allowUncleanOnce(topics []string) Plan {
-	toChange := slices.DeleteFunc(slices.Clone(topics), ab.allowsUnclean)
-	enable := ab.configureAll(AllowUnclean, toChange, model.UncleanSetting, "true")
-	failover := moveController().withTextAppended(" and wait until it has elected leaders")
-	disable := ab.configureAll(AllowUnclean, toChange, model.UncleanSetting, "false")
-
-	// For a topic without a config znode, both enable and disable simulate creating one. The second
-	// creation would fail, so make it an update.
-	for i := range disable.actions {
-		changes := disable.actions[i].changes
-		for j := range changes {
-			changes[j].Do = znodeSet
-		}
-	}
-	return sequence(enable, failover, disable)
-}
-
-// markRecordsAtRisk returns a plan without actions that lists the partitions in which an unclean election may
-// lose records. These have several replicas, and no in-sync replica online.
-func (ab *actionBuilder) markRecordsAtRisk(partitions []model.TopicPartition) Plan {
-	var atRisk []model.TopicPartition
-	var firstCaveat string
-	for _, tp := range partitions {
-		if ab.hasOnlineCleanCandidate(tp) {
-			continue
-		}
-		p := ab.view.Partition(tp)
-		replicas := model.Distinct(slices.Concat(p.Assignment.Replicas, p.ISR()))
-		if len(replicas) < 2 {
-			continue
-		}
-
-		atRisk = append(atRisk, tp)
-		if firstCaveat == "" {
-			firstCaveat = ab.unknownLogsCaveat(tp)
-		}
-	}
-	return Plan{mayLoseRecords: atRisk}.withCaveat(firstCaveat)
-}
-
-// suggestComparingLogs returns a step that suggests querying the brokers to find the longest log
-// before an unclean election. It returns an empty plan if the brokers have already responded to
-// queries, or if querying them wouldn't help to choose a leader.
-func (ab *actionBuilder) suggestComparingLogs(partitions []model.TopicPartition) Plan {
-	brokersResponded := ab.answers().Informative()
-	hasUnknownLogs := func(tp model.TopicPartition) bool { return ab.unknownLogsCaveat(tp) != "" }
-	if brokersResponded || !slices.ContainsFunc(partitions, hasUnknownLogs) {
-		return Plan{}
-	}
-	return planOf(action{
-		verb:        finding.ActionLook,
-		description: "if you can, rerun with --ask-brokers and follow the steps shown to elect the replica with the longest log",
-		preparatory: true,
-	})
-}
-
-// unknownLogsCaveat returns a caveat for an unclean election of tp if several replicas are online and
-// kstate can't tell which has the most records. Otherwise it returns "".
-func (ab *actionBuilder) unknownLogsCaveat(tp model.TopicPartition) string {
-	online := ab.onlineReplicas(tp)
-	hasUnknownLogEnd := func(id int32) bool {
-		_, known := ab.answers().LogEnd(id, tp)
-		return !known
-	}
-	if len(online) < 2 || !slices.ContainsFunc(online, hasUnknownLogEnd) {
-		return ""
-	}
-	return fmt.Sprintf("kstate can't tell which of %s has the most records", model.NameBrokers(online))
 }
