@@ -29,23 +29,23 @@ func (ab *actionBuilder) openToBrokers(deniedPath string) Plan {
 // setACL returns a plan that restores access to the znode at deniedPath. It runs setAcl with the given flags on
 // targetPath, which is that znode or an ancestor.
 //
-// The operator must type the new ACL in place of blankACL, because kstate doesn't store password hashes or
+// The operator must type the new ACL in place of aclPlaceholder, because kstate doesn't store password hashes or
 // decide who should have write access.
 func (ab *actionBuilder) setACL(description, targetPath, deniedPath string, flags ...string) Plan {
-	args := slices.Concat([]string{"setAcl"}, flags, []string{targetPath, blankACL})
+	args := slices.Concat([]string{"setAcl"}, flags, []string{targetPath, aclPlaceholder})
 
 	save := showACL("save the current ACL", deniedPath)
 	set := planOf(action{
 		verb:        finding.ActionOther,
 		description: description,
-		command:     commandLine{program: zookeeperShell, args: args},
+		command:     commandLine{program: zookeeperShellProgram, args: args},
 	})
 	verify := showACL("check the new ACL, because a rejected setAcl may still exit with 0", deniedPath)
 
 	return sequence(save, set, verify).withCaveat(
 		ab.aclAdminCaveat(deniedPath),
 		"for a digest login, start the shell without a command and type addauth digest USER:PASSWORD before running setAcl",
-		fmt.Sprintf("replace %s with an ACL such as sasl:kafka:cdrwa,world:anyone:r", blankACL),
+		fmt.Sprintf("replace %s with an ACL such as sasl:kafka:cdrwa,world:anyone:r", aclPlaceholder),
 	)
 }
 
@@ -67,7 +67,7 @@ func showACL(description, path string) Plan {
 	return planOf(action{
 		verb:        finding.ActionLook,
 		description: description,
-		command:     commandLine{program: zookeeperShell, args: []string{"getAcl", path}},
+		command:     commandLine{program: zookeeperShellProgram, args: []string{"getAcl", path}},
 		preparatory: true,
 	})
 }

@@ -11,7 +11,7 @@ import (
 
 // A bootstrapServer is the broker that a suggested command connects to first.
 type bootstrapServer struct {
-	address   string // host:port, or placeholder if no broker is suitable
+	address   string // host:port, or "..." if no broker is suitable
 	isSecured bool   // its listener has TLS or SASL
 }
 

@@ -63,10 +63,13 @@ func readLogs(description string, files ...logFile) Plan {
 	for _, file := range files {
 		globs = append(globs, string(file)+"*")
 	}
+	replay := kstate("replay", globs)
+	replay.hasGlobs = true
+
 	return planOf(action{
 		verb:        finding.ActionLook,
 		description: description,
-		command:     kstate("replay", globs),
+		command:     replay,
 		readsLogs:   true,
 	})
 }

@@ -128,9 +128,9 @@ func (ab *actionBuilder) encodeChangedConfig(topic string, removedKeys []string,
 func (ab *actionBuilder) alterConfig(path, flag, value string) commandLine {
 	args := slices.Concat([]string{"--alter"}, configEntityArgs(path), []string{flag, value})
 	if ab.configToolUsesZooKeeper(path) {
-		return commandLine{program: configsByZooKeeper, args: args}
+		return commandLine{program: configsViaZooKeeperProgram, args: args}
 	}
-	return commandLine{program: configsByBroker, args: append(ab.bootstrapOption(), args...)}
+	return commandLine{program: configsViaBrokerProgram, args: append(ab.bootstrapOption(), args...)}
 }
 
 // configEntityArgs returns the arguments of kafka-configs.sh that select the config stored at path:

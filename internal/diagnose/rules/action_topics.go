@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -13,42 +14,49 @@ import (
 // This file builds the plans that cancel a topic's deletion or recreate a topic. Each has the commands for the
 // operator, and the equivalent znode changes for kstate to simulate.
 
-// cancelDeletion returns a plan that cancels the deletion of the given topics. Its simulated changes mirror the
-// writes of "kstate topics delete --cancel".
+// cancelDeletion returns a plan that cancels the deletion of the given topics.
 func (ab *actionBuilder) cancelDeletion(topics ...string) Plan {
-	var (
-		changes []finding.Change
-		emptied []model.TopicPartition
-		begun   []string // the topics whose ISRs the deletion has changed
-	)
+	effects := ab.predictCancellation(topics)
+	plan := planOf(cancelDeletionAction(topics, effects.changes))
+	plan.mayLoseRecords = effects.emptied
+
+	// The caveats are read in this order, and the second continues the first.
+	plan = plan.withCaveat(ab.deletedLogsCaveat(effects.topicsWithNewISRs))
+	if slices.ContainsFunc(topics, ab.cancellationNeedsElection) {
+		plan = plan.withCaveat("any of them may be empty, so none will lead until you elect the one with the most records")
+	}
+	return plan
+}
+
+// cancellationEffects describes what "kstate topics delete --cancel" would do.
+type cancellationEffects struct {
+	changes           []finding.Change       // its znode writes, and the controller move that follows
+	topicsWithNewISRs []string               // the topics in which it has to rewrite an ISR
+	emptied           []model.TopicPartition // the partitions that may have no records left
+}
+
+// predictCancellation returns the effects of cancelling the deletion of the given topics.
+func (ab *actionBuilder) predictCancellation(topics []string) (effects cancellationEffects) {
 	for _, topic := range topics {
-		isrWrites, emptiedInTopic := ab.restoreISRsAfterDeletion(topic)
-		changes = append(changes, isrWrites...)
-		emptied = append(emptied, emptiedInTopic...)
+		isrWrites, emptied := ab.isrWritesToCancelDeletion(topic)
+		effects.changes = append(effects.changes, isrWrites...)
+		effects.emptied = append(effects.emptied, emptied...)
 		if len(isrWrites) > 0 {
-			begun = append(begun, topic)
+			effects.topicsWithNewISRs = append(effects.topicsWithNewISRs, topic)
 		}
 
-		// A topic can be left half deleted after someone has removed its deletion request.
-		requestIsGone := ab.needsCancelling(topic)
-		if !requestIsGone {
-			changes = append(changes, finding.Change{Do: znodeDeleted, Path: znode.DeleteTopicPath(topic)})
+		// Remove the deletion request, unless someone already has, and thereby left the topic half deleted.
+		if !ab.needsCancelling(topic) {
+			removeRequest := finding.Change{Do: znodeDeleted, Path: znode.DeleteTopicPath(topic)}
+			effects.changes = append(effects.changes, removeRequest)
 		}
 	}
 
 	// A running controller keeps the deletion in memory, so it has to be replaced.
 	if ab.controllerStatus().Status != model.ControllerAbsent {
-		changes = append(changes, moveController().Changes()...)
+		effects.changes = append(effects.changes, moveController().Changes()...)
 	}
-
-	recordsCaveat := ab.deletedLogsCaveat(begun)
-	cancel := cancelDeletionAction(topics, changes)
-	plan := Plan{actions: []action{cancel}, mayLoseRecords: emptied}.withCaveat(recordsCaveat)
-	if slices.ContainsFunc(topics, ab.cancellationNeedsElection) {
-		// "Them" are the brokers or replicas that recordsCaveat mentions.
-		return plan.withCaveat("any of them may be empty, so none will lead until you elect the one with the most records")
-	}
-	return plan
+	return effects
 }
 
 // cancelDeletionAction returns the only action of cancelDeletion's plan, with the given simulated changes.
@@ -69,12 +77,12 @@ func cancelDeletionAction(topics []string, changes []finding.Change) action {
 	}
 }
 
-// restoreISRsAfterDeletion returns the state znode writes for the partitions that the topic's deletion has reached.
+// isrWritesToCancelDeletion returns the state znode writes for the partitions that the topic's deletion has reached.
 // The live brokers may have deleted their logs. So each new ISR holds only brokers that are down, and an empty
 // replica can't become the leader.
 //
 // A partition whose replicas are all on live brokers may have no records left. It is listed in emptied instead.
-func (ab *actionBuilder) restoreISRsAfterDeletion(
+func (ab *actionBuilder) isrWritesToCancelDeletion(
 	topic string,
 ) (writes []finding.Change, emptied []model.TopicPartition) {
 	for n, partition := range ab.view.Topic(topic).Partitions() {
@@ -103,9 +111,11 @@ func (ab *actionBuilder) deletedLogsCaveat(topics []string) string {
 		return ""
 	}
 
-	isCertain := func(topic string) bool { return !ab.doubtfulOutages()[topic] }
-	if slices.ContainsFunc(topics, isCertain) {
-		return "the deletion has started, so only brokers that are down may still have the records"
+	deletionOnlySuspected := ab.doubtfulOutages()
+	for _, topic := range topics {
+		if !deletionOnlySuspected[topic] {
+			return "the deletion has started, so only brokers that are down may still have the records"
+		}
 	}
 	return "a deletion request was removed, perhaps after some of these replicas had deleted their logs"
 }
@@ -148,7 +158,11 @@ func (ab *actionBuilder) recreateTopic(topic string) Plan {
 func createTopicCommand(topic string, assignment znode.TopicAssignment, settings map[string]string) commandLine {
 	var replicaLists []string
 	for _, partition := range assignment.Partitions {
-		replicaLists = append(replicaLists, strings.ReplaceAll(model.JoinIDs(partition.Replicas), ",", ":"))
+		var ids []string
+		for _, id := range partition.Replicas {
+			ids = append(ids, fmt.Sprint(id))
+		}
+		replicaLists = append(replicaLists, strings.Join(ids, ":"))
 	}
 	assignmentFlag := option("--replica-assignment", strings.Join(replicaLists, ","))
 

@@ -1,11 +1,9 @@
 package rules
 
 import (
-	"encoding/json"
 	"fmt"
 	"slices"
 
-	"kstate/model"
 	"kstate/model/command"
 	"kstate/model/finding"
 	"kstate/model/znode"
@@ -38,27 +36,28 @@ const (
 func (ab *actionBuilder) writeZnode(description, path string, data []byte) Plan {
 	edit := znodeEditAction(description, path)
 	if data == nil {
-		return ab.writeBlankValue(edit)
+		return ab.writeOperatorsValue(edit)
 	}
 
+	// The dashboard and the simulation can write data even if it is too long for a command line.
 	edit.dashboardCommands = []command.Command{command.WriteZnode{Path: path, Data: data}}
 	edit.changes = []finding.Change{ab.znodeUpsertChange(path, data)}
 	if len(data) > maxArgumentBytes {
-		return ab.writeBlankValue(edit)
+		return ab.writeOperatorsValue(edit)
 	}
-	return ab.createOrSetZnode(edit, string(data))
+	return ab.writeValueInShell(edit, string(data))
 }
 
 // writeZnodeTemplate returns a plan that writes a value of which the operator must fill in parts. The
 // command shows template, which has placeholders for those parts. Simulations write simulatedData instead.
 func (ab *actionBuilder) writeZnodeTemplate(description, path, template string, simulatedData []byte) Plan {
-	edit := znodeEditAction(description, path)
 	if len(template) > maxArgumentBytes {
-		return ab.writeBlankValue(edit)
+		return ab.writeZnode(description, path, nil) // the operator has to supply all of the value
 	}
 
+	edit := znodeEditAction(description, path)
 	edit.changes = []finding.Change{ab.znodeUpsertChange(path, simulatedData)}
-	return ab.createOrSetZnode(edit, template)
+	return ab.writeValueInShell(edit, template)
 }
 
 // znodeEditAction returns an action that edits the znode at path. The caller must add the command.
@@ -66,15 +65,34 @@ func znodeEditAction(description, path string) action {
 	return action{kind: EditZnode, verb: finding.ActionRun, description: description, path: path}
 }
 
-// writeBlankValue returns a plan for edit whose command has a placeholder instead of the znode's value.
-func (ab *actionBuilder) writeBlankValue(edit action) Plan {
-	return ab.createOrSetZnode(edit, blankValue).
+// writeValueInShell completes edit with a command that writes value to the znode at edit.path, and returns it
+// as a plan. If the znode exists, the plan saves the old value first.
+func (ab *actionBuilder) writeValueInShell(edit action, value string) Plan {
+	var plan Plan
+	if ab.lookupZnode(edit.path).Exists {
+		edit.command = ab.versionedCommand("set", edit.path, value)
+		plan = sequence(saveZnodeValue(edit.path), planOf(edit)).withCaveat(ab.versionCheckCaveat())
+	} else {
+		edit.command = commandLine{program: zookeeperShellProgram, args: []string{"create", edit.path, value}}
+		plan = planOf(edit)
+	}
+
+	if len(value) > maxShownBytes {
+		return plan.asOneStep(edit.description)
+	}
+	return plan
+}
+
+// writeOperatorsValue is like writeValueInShell, but has a placeholder for the value and tells the operator how
+// to fill it in.
+func (ab *actionBuilder) writeOperatorsValue(edit action) Plan {
+	return ab.writeValueInShell(edit, blankValue).
 		withCaveat("replace " + blankValue + " with the znode's full value, in single quotes").
 		withCaveat(ab.znodeFormatHint(edit.path))
 }
 
 // znodeFormatHint describes the expected format of the znode at path. It returns "" unless the znode holds a
-// partition state, a topic or a config.
+// partition state, a topic or a config. In the examples, L stands for the leader's broker ID and F for a follower's.
 func (ab *actionBuilder) znodeFormatHint(path string) string {
 	switch ref := znode.ParsePath(path); {
 	case ref.Kind == znode.PartitionStateKind:
@@ -93,78 +111,15 @@ func (ab *actionBuilder) znodeFormatHint(path string) string {
 	return ""
 }
 
-// createOrSetZnode returns a plan for edit whose command writes value to the znode at edit.path. If the
-// znode exists, the plan saves the old value first.
-func (ab *actionBuilder) createOrSetZnode(edit action, value string) Plan {
-	var plan Plan
-	if ab.lookupZnode(edit.path).Exists {
-		edit.command = ab.versionedCommand("set", edit.path, value)
-		plan = sequence(saveZnodeValue(edit.path), planOf(edit)).withCaveat(ab.versionCheckCaveat())
-	} else {
-		edit.command = commandLine{program: zookeeperShell, args: []string{"create", edit.path, value}}
-		plan = planOf(edit)
-	}
-
-	if len(value) > maxShownBytes {
-		return plan.asOneStep(edit.description)
-	}
-	return plan
-}
-
 // createParentZnode returns a preparatory step that creates an empty znode, to hold one that follows.
 func createParentZnode(path string) Plan {
 	return planOf(action{
 		kind:        EditZnode,
 		verb:        finding.ActionRun,
 		description: "create " + path,
-		command:     commandLine{program: zookeeperShell, args: []string{"create", path, ""}},
+		command:     commandLine{program: zookeeperShellProgram, args: []string{"create", path, ""}},
 		preparatory: true,
 	})
-}
-
-// rewriteAssignment returns a plan that edits a topic's znode. It calls modify on each existing
-// partition's assignment, then appends the added partitions. It preserves the znode's format version
-// and any fields added by other Kafka distributions.
-func (ab *actionBuilder) rewriteAssignment(
-	description, topic string,
-	modify func(partition int32, a *model.ReplicaAssignment),
-	added ...znode.PartitionAssignment,
-) Plan {
-	path := znode.TopicPath(topic)
-	fields, ok := ab.znodeJSONFields(path)
-	if !ok {
-		return ab.writeZnode(description, path, nil) // the operator has to supply the whole value
-	}
-
-	var assignment znode.TopicAssignment
-	for n, p := range ab.view.Topic(topic).Partitions() {
-		edited := znode.PartitionAssignment{Partition: n, ReplicaAssignment: *p.Assignment}
-		modify(n, &edited.ReplicaAssignment)
-		assignment.Partitions = append(assignment.Partitions, edited)
-	}
-	assignment.Partitions = append(assignment.Partitions, added...)
-
-	// Replace only fields that the znode already has, so that it keeps its format.
-	var newFields map[string]json.RawMessage
-	_ = json.Unmarshal(znode.EncodeTopic(assignment), &newFields) // EncodeTopic returns valid JSON
-	for name, value := range newFields {
-		if fields[name] != nil && name != "version" {
-			fields[name] = value
-		}
-	}
-
-	data, _ := json.Marshal(fields) // every value came from valid JSON
-	return ab.writeZnode(description, path, data)
-}
-
-// znodeJSONFields returns the top-level fields of the JSON in the znode at path. It returns false if
-// there is no snapshot or the JSON can't be parsed.
-func (ab *actionBuilder) znodeJSONFields(path string) (fields map[string]json.RawMessage, ok bool) {
-	if ab.facts.Snapshot == nil {
-		return nil, false
-	}
-	err := json.Unmarshal(ab.facts.Snapshot.Znodes.Znode(path).Data, &fields)
-	return fields, err == nil
 }
 
 // deleteZnodes returns a plan that deletes the given znodes and all their descendants. It saves each
@@ -178,7 +133,8 @@ func (ab *actionBuilder) deleteZnodes(paths ...string) Plan {
 		// A partition's znode is empty. The value worth saving is in its child, the state znode.
 		pathToSave := path
 		if hasChildren && znode.ParsePath(path).Kind == znode.TopicPartitionKind {
-			pathToSave = subtree[1]
+			descendants := subtree[1:]
+			pathToSave = descendants[0]
 		}
 
 		cmd, caveat := ab.deleteZnodeCommand(path, hasChildren)

@@ -19,7 +19,7 @@ func saveZnodeValue(path string) Plan {
 	return planOf(action{
 		verb:        finding.ActionLook,
 		description: "save the old value",
-		command:     commandLine{program: zookeeperShell, args: []string{"get", path}},
+		command:     commandLine{program: zookeeperShellProgram, args: []string{"get", path}},
 		preparatory: true,
 	})
 }
@@ -42,7 +42,7 @@ func (ab *actionBuilder) versionedCommand(verb, path string, data ...string) com
 	default:
 		args = append(args, fmt.Sprint(*version))
 	}
-	return commandLine{program: zookeeperShell, args: args}
+	return commandLine{program: zookeeperShellProgram, args: args}
 }
 
 // versionCheckCaveat returns a warning that the shell may skip the version check in a command built by
@@ -63,10 +63,10 @@ func (ab *actionBuilder) deleteZnodeCommand(path string, hasChildren bool) (cmd 
 
 	// Use the old name only if the brokers may be older than 2.4 and are certainly older than 3.0.
 	if ab.mayPredate24() {
-		return commandLine{program: zookeeperShell, args: []string{"rmr", path}}, ""
+		return commandLine{program: zookeeperShellProgram, args: []string{"rmr", path}}, ""
 	}
 
-	deleteAll := commandLine{program: zookeeperShell, args: []string{"deleteall", path}}
+	deleteAll := commandLine{program: zookeeperShellProgram, args: []string{"deleteall", path}}
 	if ab.releases().Has(model.IBP_2_4_IV0) {
 		return deleteAll, ""
 	}
