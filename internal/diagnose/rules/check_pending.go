@@ -15,26 +15,25 @@ import (
 //   - overdue: f becomes at least a warning.
 //   - stuck, or neglected after a broker died or returned: the controller is recorded as f's root cause.
 func (pass *checkPass) applyTaskStatus(f *finding.Finding) {
-	// The rule supplies the text that describes f as routine work. It supplies none if f affects
-	// clients right now, because the severity of such a finding doesn't depend on its age.
 	taskID, inProgressText := pass.taskOf(f)
-	severityDependsOnAge := inProgressText != ""
+
+	// A rule offers no text to describe f as routine work if f affects clients right now.
+	canBeRoutine := inProgressText != ""
 
 	switch pass.taskStatus(taskID) {
 	case state.InProgress:
-		if severityDependsOnAge {
+		if canBeRoutine {
 			markFindingInProgress(f, inProgressText)
 		}
 
 	case state.Overdue:
-		// An overdue preferred election has a warning of its own, so its partitions needn't repeat it.
-		if severityDependsOnAge && !f.Is(LeaderNotPreferred) {
+		if canBeRoutine && !hasSeparateOverdueWarning(f) {
 			markFindingOverdue(f, pass.whyOverdue(pass.znodes.Backlog().Task(taskID)))
 		}
 
 	case state.Stuck, state.Neglected:
-		if rootCause := pass.idleControllerRootCause(); rootCause != "" {
-			f.Because = rootCause
+		if controllerCauseID := pass.idleControllerRootCause(); controllerCauseID != "" {
+			f.Because = controllerCauseID // a report then lists f under the controller's finding
 		}
 	}
 }
@@ -45,26 +44,34 @@ func markFindingInProgress(f *finding.Finding, inProgressText string) {
 	f.Severity = finding.SeverityInfo
 	f.Because = ""
 
-	// A deletion's own text already says that it is in progress, and also what is left on the disks.
-	if !f.Is(DeletionNotBlocked) {
+	if !describesOwnProgress(f) {
 		f.Text = inProgressText
 		f.Headline = ""
 	}
 }
 
-// markFindingOverdue raises f to at least a warning and appends the reason for the delay to its text.
+// markFindingOverdue raises f to at least a warning and adds the reason for the delay to its text, which then
+// has the form "<headline>: <reason>" or "<headline>: <earlier details>; <reason>".
 func markFindingOverdue(f *finding.Finding, reason string) {
 	if f.Severity == finding.SeverityInfo {
 		f.Severity = finding.SeverityWarning
 	}
 
-	// If f has a headline, its text already has details after it, and the reason joins those.
-	if f.Headline == "" {
-		appendDetails(f, ": %s", reason)
+	if f.Headline == "" { // so far, the text has no details
+		f.Headline = f.Text
+		f.Text += ": " + reason
 	} else {
 		f.Text += "; " + reason
 	}
 }
+
+// hasSeparateOverdueWarning reports whether another finding warns that f's task is overdue. A preferred election
+// has a finding of its own, so its partitions needn't repeat the warning.
+func hasSeparateOverdueWarning(f *finding.Finding) bool { return f.Is(LeaderNotPreferred) }
+
+// describesOwnProgress reports whether f's text already says that its task is in progress. A deletion's text does,
+// and also says what is left on the disks.
+func describesOwnProgress(f *finding.Finding) bool { return f.Is(DeletionNotBlocked) }
 
 // topicTask returns the ID of the task of the given kind for f's topic.
 func topicTask(kind state.TaskKind, f *finding.Finding) state.TaskID {
