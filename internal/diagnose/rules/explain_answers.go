@@ -13,11 +13,12 @@ import (
 // queried. Answers can reveal a fault that ZooKeeper doesn't show: a broker that is
 // registered but not working, for example because it is hung.
 
-// answerEffects records how the brokers' answers affect an explanation's conclusion.
+// answerEffects records how the brokers' answers affect an explanation.
 type answerEffects struct {
-	newOpening opening  // replaces the first sentence if the brokers contradict ZooKeeper; otherwise zero
-	remark     string   // text to append to the first sentence
-	faults     []string // descriptions of the problems that only the answers reveal
+	causes     []finding.Cause // the causes that the answers reveal
+	newOpening opening         // replaces the first sentence if the brokers contradict ZooKeeper; otherwise zero
+	remark     string          // text to append to the first sentence
+	faults     []string        // descriptions of the problems that only the answers reveal
 }
 
 // addBrokerAnswers adds the facts and causes from the brokers' answers to the explanation and returns
@@ -35,75 +36,87 @@ func (e *explanationBuilder) addBrokerAnswers() answerEffects {
 		e.addLogFacts(tp, e.view.Assignment(tp).Replicas...)
 		effects.newOpening = e.reconcileAvailability(tp)
 	case model.ReplicaSubject:
-		effects = e.addReplicaAnswers(model.Replica{TopicPartition: tp, Broker: s.Broker})
+		if p := e.view.Partition(tp); p != nil && p.Assignment != nil {
+			e.addLogFacts(tp, s.Broker, p.Leader())
+			effects = e.effectsOnReplica(tp, p, s.Broker)
+		}
 	case model.TopicSubject:
 		goneOrBeingDeleted := !e.view.KnowsTopic(s.Topic) || e.view.IsQueued(s.Topic)
 		if goneOrBeingDeleted {
 			e.addUndeletedLogs(s.Topic)
 		} else {
-			effects = e.addLeaderFaults(s.Topic)
+			effects = e.effectsOfFaultsOn(e.leadersToCheck(s.Topic)...)
 		}
 	case model.BrokerSubject:
 		e.addBrokerFacts(s.Broker)
 	case model.ControllerSubject:
-		effects = e.addBrokerFault(e.controllerStatus().ID)
+		effects = e.effectsOfFaultsOn(e.controllerStatus().ID)
 	}
 
+	e.Causes = append(e.Causes, effects.causes...)
+	if s.Kind == model.TopicSubject && effects.faults != nil {
+		// Put the faulty leaders ahead of any lagging followers, which are merely their effect.
+		sortBlockingFirst(e.Causes)
+	}
 	e.NotKnown = append(e.NotKnown, e.answers().NotKnown()...)
 	return effects
 }
 
-// addReplicaAnswers adds the brokers' information about a replica: its log and the leader's, and
-// either its broker's fault or its progress in catching up.
-func (e *explanationBuilder) addReplicaAnswers(r model.Replica) answerEffects {
-	tp := r.TopicPartition
-	p := e.view.Partition(tp)
-	if p == nil || p.Assignment == nil {
-		return answerEffects{}
-	}
-	e.addLogFacts(tp, r.Broker, p.Leader())
-
-	isLagging := slices.Contains(e.laggingReplicas(tp, p), r.Broker)
-	if !isLagging {
-		return e.addBrokerFault(r.Broker)
+// effectsOnReplica returns what the answers reveal about broker id's replica of tp: either the broker's
+// fault, or the replica's progress in catching up.
+func (e *explanationBuilder) effectsOnReplica(tp model.TopicPartition, p *model.Partition, id int32) answerEffects {
+	if !slices.Contains(e.laggingReplicas(tp, p), id) {
+		return e.effectsOfFaultsOn(id)
 	}
 
 	// The replica's lag has been explained already. What remains is whether it will catch up, which
 	// it won't on a broker that is shutting down.
-	if cause, faulty := e.brokerFaultCause(r.Broker); faulty && Kind(cause.Kind) == BrokerStopping {
-		e.Causes = append(e.Causes, cause)
-		return answerEffects{}
+	if cause, faulty := e.brokerFaultCause(id); faulty && Kind(cause.Kind) == BrokerStopping {
+		return answerEffects{causes: []finding.Cause{cause}}
 	}
-	if progress := e.ReplicationProgress(tp, []int32{r.Broker}); progress != nil {
+	if progress := e.ReplicationProgress(tp, []int32{id}); progress != nil {
 		return answerEffects{remark: fmt.Sprintf(" (%s)", progress)}
 	}
 	return answerEffects{}
 }
 
-// addLeaderFaults adds a fault for each of the topic's leaders that is registered but not
-// working, for example because it doesn't respond. Stale metadata alone doesn't count.
-func (e *explanationBuilder) addLeaderFaults(topic string) answerEffects {
+// effectsOfFaultsOn returns a cause and a description for each of the brokers that has a fault.
+func (e *explanationBuilder) effectsOfFaultsOn(ids ...int32) (effects answerEffects) {
+	for _, id := range ids {
+		if cause, faulty := e.brokerFaultCause(id); faulty {
+			effects.causes = append(effects.causes, cause)
+			effects.faults = append(effects.faults, cause.Text)
+		}
+	}
+	return effects
+}
+
+// brokerFaultCause returns the cause that explains why a registered broker isn't working. It
+// returns false if the broker has no such fault.
+func (e *explanationBuilder) brokerFaultCause(id int32) (cause finding.Cause, faulty bool) {
+	faultKind := e.brokerFault(id)
+	if faultKind == "" {
+		return finding.Cause{}, false
+	}
+
+	for _, f := range e.FindingsOf(faultKind) {
+		if *f.Broker == id {
+			return e.causeFromFinding(&f), true
+		}
+	}
+	return finding.Cause{}, false
+}
+
+// leadersToCheck returns the leaders of a topic's online partitions. It omits those whose fault is only stale
+// metadata, which doesn't count against the topic.
+func (e *explanationBuilder) leadersToCheck(topic string) []int32 {
 	var leaders []int32
 	for _, p := range e.view.Topic(topic).Partitions() {
 		if p.IsOnline() && !slices.Contains(leaders, p.Leader()) {
 			leaders = append(leaders, p.Leader())
 		}
 	}
-
-	var faults []string
-	for _, id := range leaders {
-		cause, faulty := e.brokerFaultCause(id)
-		if faulty && e.brokerFault(id) != BrokerMetadataStale {
-			e.Causes = append(e.Causes, cause)
-			faults = append(faults, cause.Text)
-		}
-	}
-
-	// Put the faulty leaders ahead of any lagging followers, which are merely their effect.
-	if faults != nil {
-		sortBlockingFirst(e.Causes)
-	}
-	return answerEffects{faults: faults}
+	return slices.DeleteFunc(leaders, func(id int32) bool { return e.brokerFault(id) == BrokerMetadataStale })
 }
 
 // addUndeletedLogs lists the logs that the brokers still have of a topic that is gone or being deleted.
@@ -120,33 +133,8 @@ func (e *explanationBuilder) addUndeletedLogs(topic string) {
 	}
 }
 
-// addBrokerFault adds the broker's fault, if it has one, to the explanation's causes.
-func (e *explanationBuilder) addBrokerFault(id int32) answerEffects {
-	cause, faulty := e.brokerFaultCause(id)
-	if !faulty {
-		return answerEffects{}
-	}
-	e.Causes = append(e.Causes, cause)
-	return answerEffects{faults: []string{cause.Text}}
-}
-
-// brokerFaultCause returns the cause that explains why a registered broker isn't working. It
-// returns false if the broker has no such problem.
-func (e *explanationBuilder) brokerFaultCause(id int32) (cause finding.Cause, faulty bool) {
-	kind := e.brokerFault(id)
-	if kind == "" {
-		return finding.Cause{}, false
-	}
-
-	// brokerFault names a kind only if the broker has such a finding, so the search succeeds.
-	findings := e.FindingsOf(kind)
-	i := slices.IndexFunc(findings, func(f finding.Finding) bool { return *f.Broker == id })
-	return e.causeFromFinding(&findings[i]), true
-}
-
-// addUnknownUnlessAsked records a question that only the brokers could answer as unknown, if they weren't
-// queried, or if queries failed and none yielded anything. The question is a clause such as "whether the
-// broker is responding".
+// addUnknownUnlessAsked lists a question for the brokers as unknown, unless kstate was able to query them.
+// The question is a clause such as "whether the broker is responding".
 func (e *explanationBuilder) addUnknownUnlessAsked(question string) {
 	answers := e.answers()
 	if !answers.Asked() {

@@ -9,17 +9,17 @@ import (
 
 // This file checks a partition's availability, as ZooKeeper shows it, against what the brokers told kstate
 // when it queried them. Where they disagree, the explanation gets a new opening (its first sentence and
-// provisional verdict). That opening is always unwell, since the disagreement is itself a problem.
+// provisional verdict). That opening is always unhealthy, since the disagreement is itself a problem.
 
 // reconcileAvailability corrects e.Availability if the brokers contradict ZooKeeper about tp, and
-// returns the new opening. It returns the zero opening if there is no contradiction.
+// returns the new opening. It returns noOpening if there is no contradiction.
 func (e *explanationBuilder) reconcileAvailability(tp model.TopicPartition) opening {
 	switch {
-	case e.isServedFromOlderState(tp):
+	case e.isServedFromOlderState(tp): // the brokers are behind ZooKeeper
 		e.Availability = partitionAvailable
 		return unhealthyOpening("The brokers are serving %s, but have not heard of its latest state", tp)
 
-	case e.isServedDespiteZnode(tp):
+	case e.isServedDespiteZnode(tp): // ZooKeeper is behind the brokers, because it was rolled back
 		e.Availability = partitionAvailable
 		return unhealthyOpening("The brokers are serving %s, but its state in ZooKeeper is out of date", tp)
 
@@ -28,46 +28,44 @@ func (e *explanationBuilder) reconcileAvailability(tp model.TopicPartition) open
 		return servedWithoutZooKeeper(tp.String())
 
 	case e.Availability == partitionAvailable:
-		return e.reconcileLeader(tp)
+		leader := e.view.Partition(tp).Leader()
+		if reason, isServing := e.addLeaderCauses(leader); !isServing {
+			e.Availability = e.availabilityWithoutLeader(leader)
+			return unhealthyOpening("%s has a leader in ZooKeeper, but %s", tp, reason)
+		}
 	}
-	return opening{}
+	return noOpening
 }
 
-// reconcileLeader is reconcileAvailability for a partition that is available according to ZooKeeper.
-// It checks whether the leader is in fact rejecting requests or unresponsive.
-func (e *explanationBuilder) reconcileLeader(tp model.TopicPartition) opening {
-	leader := e.view.Partition(tp).Leader()
-	fault, leaderIsFaulty := e.brokerFaultCause(leader)
-	if leaderIsFaulty {
-		e.Causes = append(e.Causes, fault)
+// addLeaderCauses adds the fault of the leader's broker, if it has one. If a cause shows that the leader isn't
+// serving the partition, addLeaderCauses puts that cause first and returns its text.
+func (e *explanationBuilder) addLeaderCauses(leader int32) (whyNotServing string, isServing bool) {
+	faults := e.effectsOfFaultsOn(leader).causes // at most one
+
+	isRejection := func(c finding.Cause) bool { return c.Kind == string(LeaderNotServing) }
+	if i := slices.IndexFunc(e.Causes, isRejection); i >= 0 {
+		rejection := e.Causes[i]
+		otherCauses := slices.Delete(e.Causes, i, i+1)
+		e.Causes = slices.Concat([]finding.Cause{rejection}, otherCauses, faults)
+		return rejection.Text, false
 	}
 
-	// Put first the cause that shows that the leader isn't serving the partition. A fault of the
-	// whole broker shows that only if the broker didn't respond at all.
-	isNotServing := func(c finding.Cause) bool { return Kind(c.Kind) == LeaderNotServing }
-	switch i := slices.IndexFunc(e.Causes, isNotServing); {
-	case i >= 0:
-		e.moveCauseToFront(i)
-	case leaderIsFaulty && !e.answers().HasAnswered(leader):
-		e.moveCauseToFront(len(e.Causes) - 1) // the fault added above
-	default:
-		return opening{}
+	// A broker with a fault may still serve the partition, unless it didn't respond at all.
+	if len(faults) > 0 && !e.answers().HasAnswered(leader) {
+		e.Causes = slices.Concat(faults, e.Causes)
+		return faults[0].Text, false
 	}
 
+	e.Causes = append(e.Causes, faults...)
+	return "", true
+}
+
+// availabilityWithoutLeader returns the availability of a partition whose leader didn't serve kstate's queries.
+func (e *explanationBuilder) availabilityWithoutLeader(leader int32) string {
 	if e.hungOrFirewalled(leader) {
-		// A firewall may block kstate and still let the leader's clients through.
-		e.Availability = notKnown
-	} else {
-		e.Availability = partitionUnavailable
+		return notKnown // a firewall may block kstate and still let the leader's clients through
 	}
-	return unhealthyOpening("%s has a leader in ZooKeeper, but %s", tp, e.Causes[0].Text)
-}
-
-// moveCauseToFront makes e.Causes[i] the first cause, and keeps the order of the others.
-func (e *explanationBuilder) moveCauseToFront(i int) {
-	cause := e.Causes[i]
-	e.Causes = slices.Delete(e.Causes, i, i+1)
-	e.Causes = slices.Insert(e.Causes, 0, cause)
+	return partitionUnavailable
 }
 
 // servedWithoutZooKeeper returns the opening for a partition or a topic that is offline only
