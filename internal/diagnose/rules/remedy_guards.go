@@ -101,7 +101,7 @@ func (rp *remedyPlanner) RestartAfter(p Plan, ids []int32) Plan {
 	// The restart would harm a topic that was recreated, so the operator must first confirm that the
 	// state znodes were lost instead.
 	withRestart := sequence(p, rp.restartToClearEpochs(ids))
-	return rp.ifStatesWereLost(withRestart)
+	return rp.withLostStatesCheck(withRestart)
 }
 
 // restartToClearEpochs returns a plan that restarts the given brokers so that they accept a recreated
@@ -111,6 +111,6 @@ func (rp *remedyPlanner) restartToClearEpochs(ids []int32) Plan {
 	restart := rp.restart(distinct...).withTextAppended(" to clear the old leader epoch")
 
 	// The ISRs were lost with the state znodes, so a new leader may lack records.
-	return rp.withUnknownISRWarning(restart, rp.partitionsWithoutState()).withCaveat(
+	return rp.withUnknownISRWarning(restart, rp.statelessPartitions()).withCaveat(
 		"if followers stay out of sync afterwards, kstate audit will print the commands to raise the leader epoch")
 }

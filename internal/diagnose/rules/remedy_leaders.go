@@ -1,15 +1,12 @@
 package rules
 
 import (
-	"fmt"
-
 	"kstate/internal/diagnose/leaders"
 	"kstate/model"
 	"kstate/model/finding"
 )
 
-// This file has the remedies for unevenly spread leadership, and the reasons why a partition's preferred
-// replica, the first in its assignment, can't be elected.
+// This file has the remedies for unevenly spread leadership.
 //
 // The imbalance may be deliberate. "kstate elect drain" takes leadership off a broker by putting it last in
 // its replica lists and then running elections. ZooKeeper keeps no record of a drain, so the plans can only
@@ -22,61 +19,35 @@ func (rp *remedyPlanner) evenOutLeaders(*finding.Finding) []Plan {
 		return nil
 	}
 
-	if draining := leaders.LookPartlyDrained(rp.view); draining != nil {
+	seemDrained := leaders.LookDrained(rp.view)
+	seemPartlyDrained := leaders.LookPartlyDrained(rp.view)
+	balance := unlessDrainedOnPurpose(rp.balanceLeaders(), seemDrained)
+
+	switch {
+	case seemPartlyDrained != nil:
 		// A simulation would reject this plan, because a finished drain leaves the leadership uneven.
-		finish := rp.finishIfDraining(draining).withoutSimulation()
-		return []Plan{finish, rp.balanceUnlessDrained()}
-	}
-	if drained := leaders.LookDrained(rp.view); drained != nil {
+		finish := rp.finishIfDraining(seemPartlyDrained).withoutSimulation()
+		return []Plan{finish, balance}
+
+	case seemDrained != nil:
 		// This step is manual, because the replica order before the drain is only in the operator's file.
 		restore := manualStep("restore the saved order when you are done (kstate elect restore FILE)").
-			withCondition("if you have drained " + model.NameBrokers(drained))
-		return []Plan{restore, rp.balanceUnlessDrained()}
+			withCondition("if you have drained " + model.NameBrokers(seemDrained))
+		return []Plan{restore, balance}
 	}
-	return []Plan{rp.balanceLeaders()}
+	return []Plan{balance}
 }
 
-// balanceUnlessDrained returns a plan that balances the leaders. If some brokers appear to have been
-// drained of their leaders on purpose, the plan applies only if they weren't.
+// balanceUnlessDrained returns a plan that balances the leaders, unless the operator has drained brokers.
 func (rp *remedyPlanner) balanceUnlessDrained() Plan {
-	if drained := leaders.LookDrained(rp.view); drained != nil {
-		return rp.balanceLeaders().withCondition("if you have not drained " + model.NameBrokers(drained))
-	}
-	return rp.balanceLeaders()
+	return unlessDrainedOnPurpose(rp.balanceLeaders(), leaders.LookDrained(rp.view))
 }
 
-// whyNotElectable returns the reason why tp's preferred replica can't or shouldn't be elected, or ""
-// if there is none.
-func (rp *remedyPlanner) whyNotElectable(tp model.TopicPartition) string {
-	preferred := rp.view.Assignment(tp).Replicas[0]
-	if rp.view.KRaft && !rp.view.IsLive(preferred) {
-		return rp.whyKafkaWouldNotElect(tp) // which calls the broker out of sync, whatever else is known of it
+// unlessDrainedOnPurpose makes p apply only if the operator hasn't drained the brokers that seem drained.
+// It returns p unchanged if there are none.
+func unlessDrainedOnPurpose(p Plan, seemDrained []int32) Plan {
+	if seemDrained == nil {
+		return p
 	}
-
-	// kstate's own safety checks come before Kafka's conditions.
-	if why := rp.whyUnfitToLead(tp, preferred); why != "" {
-		return why
-	}
-	if rp.flappingRootCause(tp, preferred) != "" {
-		return fmt.Sprintf("broker %d is flapping", preferred)
-	}
-	return rp.whyKafkaWouldNotElect(tp)
-}
-
-// whyKafkaWouldNotElect returns the reason why Kafka's preferred election wouldn't elect tp's
-// preferred replica, or "" if it would. Unlike whyNotElectable, it ignores kstate's own safety checks.
-func (rp *remedyPlanner) whyKafkaWouldNotElect(tp model.TopicPartition) string {
-	preferred := rp.view.Assignment(tp).Replicas[0]
-	if rp.view.KRaft && !rp.view.IsLive(preferred) {
-		return fmt.Sprintf("broker %d is not in sync", preferred)
-	}
-
-	// A broker may be running without a registration. The dry run below can't say so if its view is the
-	// controller's in-memory state.
-	if !rp.view.IsLiveOrShuttingDown(preferred) && rp.runsUnregistered(preferred) {
-		return rp.describeDown(preferred)
-	}
-
-	dryRun := rp.previewElection(tp, model.PreferredStrategy)
-	return dryRun.Why
+	return p.withCondition("if you have not drained " + model.NameBrokers(seemDrained))
 }
