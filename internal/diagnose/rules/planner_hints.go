@@ -10,27 +10,38 @@ import (
 // A hint is the advice that "kstate why" prints below a cause that no finding covers. Unlike the
 // remedies of findings, hints are never simulated, so they are never called fixes.
 //
-// Choosing a hint's precautions requires the znodes. A planner may know only a controller's in-memory
-// state, so it leaves that to rp.znodePlanner, a planner for the same cluster that has them.
+// Choosing a hint's precautions requires the znodes. So the two entry points, hints and toHint, hand
+// the work to the planner that has them, rp.znodePlanner.
 
-// hints converts plans into hints, adding any necessary precautions. It omits a pointless move of the
-// controller, and advises waiting in place of a plan that would interrupt the controller's work.
+// hints converts the plans that are worth following at present into hints.
 func (rp *remedyPlanner) hints(plans ...Plan) (list []finding.Remedy) {
-	// Moving the controller helps if it is stuck, but not if the operator has only paused it, or if
-	// controllers keep being elected and resigning anyway.
-	isPaused := rp.znodePlanner.facts.Hold.Paused
-	isMovePointless := isPaused || rp.znodePlanner.controllerProblem() == ControllerNotAnswering
+	for _, p := range rp.znodePlanner.timelyPlans(plans) {
+		list = append(list, rp.toHint(p))
+	}
+	return list
+}
+
+// toHint converts p and its alternatives into a hint, adding any necessary precautions.
+func (rp *remedyPlanner) toHint(p Plan) finding.Remedy {
+	return rp.znodePlanner.cachedHint(p, rp.commandTarget)
+}
+
+// timelyPlans returns the plans without any pointless move of the controller, and with the advice to
+// wait in place of each one that would interrupt the controller's work.
+func (rp *remedyPlanner) timelyPlans(plans []Plan) (timely []Plan) {
+	// Moving the controller helps if it is stuck, but not if the operator has only paused it.
+	isMovePointless := rp.facts.Hold.Paused || rp.controllerKeepsChanging()
 
 	for _, p := range plans {
 		if p.Kind() == MoveController && isMovePointless {
 			continue
 		}
-		if rp.znodePlanner.isPremature(p) {
-			p = rp.znodePlanner.waitForControllerWork()
+		if rp.isPremature(p) {
+			p = rp.waitForControllerWork()
 		}
-		list = append(list, rp.toHint(p))
+		timely = append(timely, p)
 	}
-	return list
+	return timely
 }
 
 // A hintKey identifies a hint in remedyPlanner.hintCache.
@@ -39,38 +50,36 @@ type hintKey struct {
 	target string // the Target as text, because its lists of flags are not comparable
 }
 
-// toHint converts p and its alternatives into a hint, adding any necessary precautions. The result
-// is cached, because choosing them scans the whole cluster, which is too slow to repeat for every
-// frame of the dashboard.
-func (rp *remedyPlanner) toHint(p Plan) finding.Remedy {
-	key := hintKey{plan: p.Key(), target: fmt.Sprintf("%q", rp.commandTarget)}
-	if hint, ok := rp.znodePlanner.hintCache[key]; ok {
+// cachedHint returns the hint for p, with commands that are aimed at target. Choosing precautions
+// scans the whole cluster, which is too slow to repeat for every frame of the dashboard.
+func (rp *remedyPlanner) cachedHint(p Plan, target Target) finding.Remedy {
+	key := hintKey{plan: p.Key(), target: fmt.Sprintf("%q", target)}
+	if hint, ok := rp.hintCache[key]; ok {
 		return hint
 	}
 
-	p = rp.znodePlanner.withHintPrecautions(p)
-	hint := p.Remedy(rp.commandTarget)
-	hint.AllLosses = partitionNames(p.mayLoseRecords)
-	if p.Else != nil {
-		hint.Else = new(rp.toHint(*p.Else))
+	safe := rp.WithFirstAid(rp.WithPrecautions(rp.orRescue(p)))
+	hint := withLossStatedFirst(safe).Remedy(target)
+	hint.AllLosses = partitionNames(safe.mayLoseRecords)
+	if safe.Else != nil {
+		hint.Else = new(rp.cachedHint(*safe.Else, target))
 	}
 
-	rp.znodePlanner.hintCache[key] = hint
+	rp.hintCache[key] = hint
 	return hint
 }
 
-// withHintPrecautions returns p with the extra steps and warnings that it needs as a hint.
-func (rp *remedyPlanner) withHintPrecautions(p Plan) Plan {
-	p = rp.orRescue(p)        // replace p if it would destroy the last copy of a half-deleted topic
-	p = rp.WithPrecautions(p) // cover the harm that can be predicted from the cluster's state
-	p = rp.WithFirstAid(p)    // begin with steps such as backing up logs
-
-	// No simulation will report the plan's data loss, so state it ahead of the other side effects.
+// withLossStatedFirst returns p with any data loss that it doesn't mention as its first side effect.
+// No simulation will report that loss for a hint.
+func withLossStatedFirst(p Plan) Plan {
 	isLossUnstated := p.mayLoseRecords != nil && p.harm < finding.LosesRecords
-	if isLossUnstated {
-		warning := fmt.Sprintf("records from %s may be lost", NamePartitions(p.mayLoseRecords))
-		return sequence(Plan{}.withSideEffect(finding.LosesRecords, warning), p)
+	if !isLossUnstated {
+		return p
 	}
+
+	warning := fmt.Sprintf("records from %s may be lost", NamePartitions(p.mayLoseRecords))
+	p.harm = finding.LosesRecords
+	p.sideEffects = finding.Clauses{warning}.With(p.sideEffects...)
 	return p
 }
 

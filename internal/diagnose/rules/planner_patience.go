@@ -9,53 +9,70 @@ import (
 // This file holds back plans while the controller is busy, for example just after a failover. Until
 // it has elected leaders, the znodes look like those of a stuck controller or a half-deleted topic,
 // and acting on them could do harm.
-//
-// rp.Patience returns the work that the controller is being given time to finish; state.Backlog
-// decides how much time. If the znodes don't show yet how that work will end, its SuspendsJudgement
-// method returns true: it is too early to call any change safe or harmful.
 
-// withholdPremature replaces the premature proposals with the advice to wait. It returns the list
+// controllerHasGracePeriod reports whether the controller is being given time to finish some work.
+func (rp *remedyPlanner) controllerHasGracePeriod() bool { return rp.Patience() != state.NoPatience }
+
+// controllerOutcomeIsOpen reports whether the controller has a grace period, and the znodes don't show
+// yet how its work will end. It is then too early to call any change safe or harmful.
+func (rp *remedyPlanner) controllerOutcomeIsOpen() bool { return rp.Patience().SuspendsJudgement() }
+
+// waitInsteadOfPremature replaces the premature proposals with the advice to wait. It returns the list
 // unchanged if none is premature.
-func (rp *remedyPlanner) withholdPremature(proposals []Proposal) []Proposal {
-	isPremature := func(p Proposal) bool { return rp.isPremature(p.Plan) }
-	if !slices.ContainsFunc(proposals, isPremature) {
+func (rp *remedyPlanner) waitInsteadOfPremature(proposals []Proposal) []Proposal {
+	if !slices.ContainsFunc(proposals, func(p Proposal) bool { return rp.isPremature(p.Plan) }) {
 		return proposals
 	}
-	kept := slices.DeleteFunc(slices.Clone(proposals), isPremature)
 
-	// Don't let a last resort, such as lowering min.insync.replicas, come first just because the
-	// better remedies are held back.
-	if rp.Patience().SuspendsJudgement() {
-		kept = slices.DeleteFunc(kept, func(p Proposal) bool { return !isNeededInAnyCase(p.Plan) })
+	var kept []Proposal
+	for _, p := range proposals {
+		if rp.mayPrecedeWaiting(p.Plan) {
+			kept = append(kept, p)
+		}
 	}
 	return append(kept, Proposal{Plan: rp.waitForControllerWork()})
 }
 
+// mayPrecedeWaiting reports whether p is still offered while other plans are held back.
+func (rp *remedyPlanner) mayPrecedeWaiting(p Plan) bool {
+	if rp.controllerOutcomeIsOpen() {
+		// Don't let a last resort, such as lowering min.insync.replicas, come first just because the
+		// better remedies are held back.
+		return isNeededInAnyCase(p)
+	}
+	return !rp.isPremature(p)
+}
+
 // isPremature reports whether p would interrupt the controller's current work, or depends on how that work ends.
 func (rp *remedyPlanner) isPremature(p Plan) bool {
-	work := rp.Patience()
-	switch {
-	case work == state.NoPatience: // there is none to wait for
-		return false
-	case isNeededInAnyCase(p):
-		return false
-	case p.Kind() == MoveController:
-		return true
-	case !work.SuspendsJudgement():
+	if !rp.controllerHasGracePeriod() || isNeededInAnyCase(p) {
 		return false
 	}
+	if rp.controllerOutcomeIsOpen() {
+		return dependsOnControllerOutcome(p)
+	}
 
+	// The outcome is known, so only a plan that does nothing but replace the controller has to wait.
+	return p.Kind() == MoveController
+}
+
+// dependsOnControllerOutcome reports whether p could do harm while it is unknown which leaders the
+// controller will elect.
+func dependsOnControllerOutcome(p Plan) bool {
 	electsLeaders := p.Has(MoveController, ElectPreferred, ElectUnclean, ElectNamed, AllowUnclean, BalanceLeaders)
-	// A broker that is still down may have the last copy of a half-deleted topic.
+
+	// A topic without leaders may turn out to be half-deleted, with its last copy on a dead broker.
+	// Starting that broker would let the deletion finish, and retiring it would give the copy up.
 	risksLastCopy := p.StartsBrokers() || p.Has(RetireBroker)
 	return electsLeaders || risksLastCopy
 }
 
 // isNeededInAnyCase reports whether p undoes damage that no controller would undo by itself.
 func isNeededInAnyCase(p Plan) bool {
-	// An edit can wait if it gives something up, such as durability, or is right only under a condition.
-	editCanWait := p.ranksLower || p.condition != ""
-	return p.Has(CancelDeletion) || (p.Has(EditZnode) && !editCanWait)
+	hasDrawback := p.ranksLower // it undoes the operator's work or reduces durability
+	isConditional := p.condition != ""
+	isPlainRepair := p.Has(EditZnode) && !hasDrawback && !isConditional
+	return isPlainRepair || p.Has(CancelDeletion)
 }
 
 // waitForControllerWork returns a plan that waits for the controller to finish its current work:

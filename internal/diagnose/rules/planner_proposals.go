@@ -22,8 +22,8 @@ type Proposal struct {
 	// does several things at once, or is one of many that would have to be simulated.
 	LastResort bool
 
-	// Proven means that the plan is safe by construction. If no simulation can confirm that it helps,
-	// it is still offered, as an untested remedy.
+	// Proven keeps the plan, as an untested remedy, if no simulation confirms that it helps.
+	// Set it only if the plan is safe by construction.
 	Proven bool
 
 	// KindOverride overrides the kind of a plan that isn't simulated. Set it if the kinds of the plan's
@@ -37,66 +37,85 @@ var usualRemedies = []Proposer{startBrokers, moveControllerElsewhere}
 // Proposals returns the candidate remedies for a group of findings, which must be one of the groups
 // returned by GroupForRemedies.
 func (rp *remedyPlanner) Proposals(findings []*finding.Finding) []Proposal {
-	proposals := rp.propose(findings)
-	proposals = rp.withRescue(proposals)   // replace any that would destroy the last copy of a half-deleted topic
-	return rp.withholdPremature(proposals) // advise waiting if the controller is still busy
+	candidates := rp.candidatesFor(findings)
+	candidates = rp.withRescue(candidates) // replace any that would destroy the last copy of a half-deleted topic
+	return rp.waitInsteadOfPremature(candidates)
 }
 
-// propose runs the Proposers of the findings' rule, unless the state of the whole cluster or of the
-// controller calls for others. The first finding stands for the group.
-func (rp *remedyPlanner) propose(findings []*finding.Finding) []Proposal {
+// candidatesFor runs the Proposers of the findings' rule, unless something overrides them. The
+// overrides are in order of precedence, and the first finding stands for the group.
+func (rp *remedyPlanner) candidatesFor(findings []*finding.Finding) []Proposal {
 	first := findings[0]
-
-	// ZooKeeper's data is "rolled back" if it is older than what the brokers know, as after a restore
-	// from a backup. The repair "rolls forward" the state znodes, and then makes the brokers accept them.
-	isRolledBack := len(rp.rolledBack()) > 0
+	if plan, overrides := rp.rollbackOverride(first); overrides {
+		return rp.runProposers(findings, alwaysPropose(plan))
+	}
 
 	switch {
-	case isRolledBack && !first.Is(ZooKeeperRolledBack):
-		// The rule's own remedies would rely on znodes that are out of date.
-		seeController := referToWhy(model.Subject{Kind: model.ControllerSubject}).
-			withTextAppended(" first, because ZooKeeper's data has been rolled back")
-		return rp.runProposers(findings, alwaysPropose(seeController))
-
-	case !isRolledBack && len(rp.partitionsRolledForward()) > 0:
-		// The repair is half done. Moving the controller without the other steps would make the
-		// repaired partitions unavailable.
-		return rp.runProposers(findings, alwaysPropose(rp.finishRollForward()))
-
-	case awaitsController(first):
-		// The controller is about to resolve the findings by itself.
+	case awaitsController(first): // the controller is about to resolve the findings by itself
 		return rp.runProposers(findings, awaitController)
-
-	case rp.delayOf(first) != noDelay:
-		// The findings are symptoms of stalled work, such as a topic's deletion.
+	case rp.delayOf(first) != noDelay: // the findings are symptoms of stalled work, such as a topic's deletion
 		return rp.adviseOnDelay(findings)
-
-	case rp.isPastedOutput() || (rp.view.KRaft && first.Partition != ""):
-		// Neither a KRaft cluster nor the pasted output of kafka-topics.sh can be simulated.
+	case rp.knowsOnlyStatesFor(first):
 		return rp.runProposers(findings, perFinding((*remedyPlanner).adviseByState))
+	default:
+		rule := Of(first)
+		return rp.runProposers(findings, rule.Remedies...)
 	}
-	return rp.runProposers(findings, Of(first).Remedies...)
+}
+
+// rollbackOverride returns the plan that has to replace f's usual remedies until a rollback is repaired.
+// ZooKeeper's data is "rolled back" if it is older than what the brokers know, as after a restore from
+// a backup. The repair "rolls forward" the state znodes, and then makes the brokers accept them.
+func (rp *remedyPlanner) rollbackOverride(f *finding.Finding) (plan Plan, overrides bool) {
+	isRolledBack := len(rp.rolledBack()) > 0
+
+	// The usual remedies would rely on znodes that are out of date.
+	if isRolledBack && !f.Is(ZooKeeperRolledBack) {
+		seeController := referToWhy(model.Subject{Kind: model.ControllerSubject})
+		return seeController.withTextAppended(" first, because ZooKeeper's data has been rolled back"), true
+	}
+
+	// The repair is half done. Moving the controller without the other steps would make the repaired
+	// partitions unavailable.
+	if !isRolledBack && len(rp.partitionsRolledForward()) > 0 {
+		return rp.finishRollForward(), true
+	}
+	return Plan{}, false
+}
+
+// knowsOnlyStatesFor reports whether the remedies for f can go only by the partitions' leaders and ISRs.
+// That is all that the pasted output of kafka-topics.sh shows, and a KRaft partition has no znodes.
+func (rp *remedyPlanner) knowsOnlyStatesFor(f *finding.Finding) bool {
+	isAboutPartition := f.Partition != ""
+	return rp.isPastedOutput() || (rp.view.KRaft && isAboutPartition)
 }
 
 // runProposers returns the proposers' proposals, followed by any manual remedy of the findings' rule.
 func (rp *remedyPlanner) runProposers(findings []*finding.Finding, proposers ...Proposer) (proposals []Proposal) {
-	rule := Of(findings[0])
 	for _, proposer := range proposers {
-		for _, p := range proposer(rp, findings) {
-			// A simulation has no KRaft controller. Of the plans that would be simulated, keep only the
-			// znode edits, and offer them untested.
-			if rp.view.KRaft && p.CanSimulate() {
-				if p.Kind() != EditZnode {
-					continue
-				}
-				p.Plan = p.withoutSimulation()
-			}
-			proposals = append(proposals, p)
-		}
+		proposals = append(proposals, proposer(rp, findings)...)
+	}
+	if rp.view.KRaft {
+		proposals = usableWithKRaft(proposals)
 	}
 
-	if rule.ManualRemedy != "" {
+	if rule := Of(findings[0]); rule.ManualRemedy != "" {
 		proposals = append(proposals, Proposal{Plan: manualStep("%s", rule.ManualRemedy)})
 	}
 	return proposals
+}
+
+// usableWithKRaft returns the proposals that do without a simulation, which has no KRaft controller.
+// Of those that would be simulated it keeps only the znode edits, to be offered untested.
+func usableWithKRaft(proposals []Proposal) (usable []Proposal) {
+	for _, p := range proposals {
+		switch {
+		case !p.CanSimulate():
+			usable = append(usable, p)
+		case p.Kind() == EditZnode:
+			p.Plan = p.withoutSimulation()
+			usable = append(usable, p)
+		}
+	}
+	return usable
 }

@@ -34,15 +34,11 @@ func proposeHigherLeaderEpochs(rp *remedyPlanner, findings []*finding.Finding) (
 		}
 	}
 
-	plans := rp.raiseLeaderEpochs(stuckPartitions)
-	if len(plans) == 0 {
-		return nil
-	}
-
-	// Unlike withCondition, this gives the condition no machine-readable form.
-	plan := sequence(Plan{condition: "if the followers are not catching up"}, plans[0])
-	for _, f := range stuckFindings {
-		proposals = append(proposals, Proposal{Plan: plan, For: f})
+	for _, raise := range rp.raiseLeaderEpochs(stuckPartitions) {
+		plan := raise.withTextOnlyCondition("if the followers are not catching up")
+		for _, f := range stuckFindings {
+			proposals = append(proposals, Proposal{Plan: plan, For: f})
+		}
 	}
 	return proposals
 }
@@ -78,20 +74,24 @@ func (rp *remedyPlanner) raiseLeaderEpochs(partitions []model.TopicPartition) []
 	return []Plan{plan.withoutSimulation()}
 }
 
-// mayHaveLowEpoch reports whether tp's state znode appears to have been recreated with leader epoch
-// 0. The evidence is that the znode was created long after the topic's assignment was written. It
-// returns false if the snapshot has no znode timestamps.
+// mayHaveLowEpoch reports whether tp's state znode appears to have been recreated with leader epoch 0.
 func (rp *remedyPlanner) mayHaveLowEpoch(tp model.TopicPartition) bool {
 	leadership := rp.view.Leadership(tp)
 	if leadership == nil || leadership.LeaderEpoch >= safeLeaderEpoch {
 		return false
 	}
+	if rp.znodes.IsDisputed(tp) {
+		return false // every broker's metadata disagrees with the state znode
+	}
+	return rp.stateWasCreatedLate(tp)
+}
+
+// stateWasCreatedLate reports whether tp's state znode was created long after the topic's assignment was
+// written. It returns false if there is no snapshot with znode timestamps.
+func (rp *remedyPlanner) stateWasCreatedLate(tp model.TopicPartition) bool {
 	snapshot := rp.facts.Snapshot
 	if snapshot == nil {
 		return false
-	}
-	if rp.znodes.IsDisputed(tp) {
-		return false // every broker's metadata disagrees with the state znode
 	}
 
 	assignedAt := snapshot.Znodes.Znode(znode.TopicPath(tp.Topic)).Stat.Mtime

@@ -15,30 +15,91 @@ import (
 // impossible or wouldn't help. The findings are all of one kind.
 func moveControllerElsewhere(rp *remedyPlanner, findings []*finding.Finding) []Proposal {
 	hasController := rp.controllerStatus().ID >= 0
-	if !hasController || !rp.newControllerCanStart() {
-		return nil
-	}
-	if rp.controllerProblem() == ControllerNotAnswering {
-		return nil // the controller keeps changing anyway
-	}
-	if rp.controllerMoveWontHelp(findings) {
+	if !hasController || !rp.newControllerCanStart() || rp.controllerMoveWontHelp(findings) {
 		return nil
 	}
 
-	plan, needed := rp.controllerMoveIfNeeded(findings)
-	if !needed {
-		return nil
+	plan := moveController()
+	if rp.controllerHasStoppedWorking() {
+		plan = rp.withCaveatIfOwnController(plan)
+	} else if rp.mayBeOnlySlow(findings) {
+		plan = ifLastedTwoMinutes(plan)
 	}
 
 	for _, f := range findings {
 		switch {
 		case f.Is(StaleDeleteMarker):
 			plan = plan.withCaveat(rp.remainingLogsWarning(f.Topic))
-		case f.Is(OfflinePartition) && plan.caveats == nil: // any earlier caveat takes precedence
+		case f.Is(OfflinePartition) && len(plan.caveats) == 0: // this guess is worth making only as the sole caveat
 			plan = plan.withCaveat(rp.failedDirCaveat(rp.view.Partition(partitionOf(f))))
 		}
 	}
 	return []Proposal{{Plan: plan}}
+}
+
+// controllerMoveWontHelp reports whether a new controller would do no good for the given findings.
+// Simulating the move wouldn't reveal this.
+func (rp *remedyPlanner) controllerMoveWontHelp(findings []*finding.Finding) bool {
+	if rp.controllerKeepsChanging() || rp.controllerIsWorkingOn(findings) {
+		return true
+	}
+	if slices.ContainsFunc(findings, rp.aclMayBlockElection) {
+		return true
+	}
+
+	switch findings[0].Kind {
+	case ReassignmentTargetMissing:
+		// Before Kafka 2.4, a new controller resumes a reassignment to a broker that is down.
+		return rp.predatesKafka24()
+	case LeaderNotPreferred:
+		// A new controller elects the preferred leaders. That is harmful while a broker or replica is
+		// flapping, and pointless while an election is running.
+		election := state.TaskID{Kind: state.HandleElection}
+		return rp.anyFlapping() || rp.taskStatus(election) == state.InProgress
+	}
+	return false
+}
+
+// controllerKeepsChanging reports whether one controller after another resigns, or leaves the same work undone.
+func (rp *remedyPlanner) controllerKeepsChanging() bool {
+	return rp.controllerProblem() == ControllerNotAnswering
+}
+
+// controllerHasStoppedWorking reports whether any of the controller's tasks is stuck or neglected.
+func (rp *remedyPlanner) controllerHasStoppedWorking() bool {
+	return len(rp.tasksWithStatus(state.Stuck, state.Neglected)) > 0
+}
+
+// controllerIsWorkingOn reports whether the controller is keeping up, and has the tasks that would resolve
+// all the findings in progress.
+func (rp *remedyPlanner) controllerIsWorkingOn(findings []*finding.Finding) bool {
+	if rp.controllerHasStoppedWorking() || findings[0].Is(ControllerNotDraining) {
+		return false
+	}
+	return rp.allPendingTasksAre(state.InProgress, findings)
+}
+
+// mayBeOnlySlow reports whether it takes more time to tell if the controller will resolve the findings.
+func (rp *remedyPlanner) mayBeOnlySlow(findings []*finding.Finding) bool {
+	switch findings[0].Kind {
+	case ControllerNotDraining:
+		return true // the backlog is large, but its size doesn't show that it is stuck
+	case OfflinePartition:
+		return false // an outage is too urgent to wait and see
+	default:
+		// Without timestamps, only the operator can tell how long the work has been waiting.
+		return rp.allPendingTasksAre(state.AgeUnknown, findings)
+	}
+}
+
+// allPendingTasksAre reports whether the task that each finding is waiting for has the given status.
+func (rp *remedyPlanner) allPendingTasksAre(status state.TaskStatus, findings []*finding.Finding) bool {
+	for _, f := range findings {
+		if rp.pendingTaskStatus(f) != status {
+			return false
+		}
+	}
+	return true
 }
 
 // failedDirCaveat returns a caveat that p may be offline because of a failed log directory. That is
@@ -66,26 +127,6 @@ func (rp *remedyPlanner) MayMoveController() bool {
 // newControllerCanStart reports whether another controller could start, meaning that no znode blocks its startup.
 func (rp *remedyPlanner) newControllerCanStart() bool { return len(rp.facts.StartupBlockers) == 0 }
 
-// controllerMoveWontHelp reports whether a new controller would do no good for the given findings.
-// Simulating the move wouldn't reveal this.
-func (rp *remedyPlanner) controllerMoveWontHelp(findings []*finding.Finding) bool {
-	// Before Kafka 2.4, a new controller resumes a reassignment to a broker that is down.
-	if findings[0].Is(ReassignmentTargetMissing) && rp.predatesKafka24() {
-		return true
-	}
-
-	// A new controller elects the preferred leaders. That is harmful while a broker or replica is
-	// flapping, and pointless while an election is running.
-	if findings[0].Is(LeaderNotPreferred) {
-		election := state.TaskID{Kind: state.HandleElection}
-		if rp.anyFlapping() || rp.taskStatus(election) == state.InProgress {
-			return true
-		}
-	}
-
-	return slices.ContainsFunc(findings, rp.aclMayBlockElection)
-}
-
 // aclMayBlockElection reports whether f is about an offline partition that could elect a leader,
 // but whose state znode the next controller may not be allowed to write. The remedy for that case
 // repairs the ACL first; see promptCleanElection.
@@ -95,31 +136,6 @@ func (rp *remedyPlanner) aclMayBlockElection(f *finding.Finding) bool {
 	}
 	tp := partitionOf(f)
 	return rp.unverifiedStateWriters(tp) != nil && rp.hasOnlineCleanCandidate(tp)
-}
-
-// controllerMoveIfNeeded returns the plan for the move, with the condition or caveat that the status
-// of the controller's pending work calls for. It returns false if the controller is working on the findings.
-func (rp *remedyPlanner) controllerMoveIfNeeded(findings []*finding.Finding) (plan Plan, needed bool) {
-	hasStoppedWorking := len(rp.tasksWithStatus(state.Stuck, state.Neglected)) > 0
-	allHaveStatus := func(status state.TaskStatus) bool {
-		hasOtherStatus := func(f *finding.Finding) bool { return rp.pendingTaskStatus(f) != status }
-		return !slices.ContainsFunc(findings, hasOtherStatus)
-	}
-
-	switch {
-	case hasStoppedWorking:
-		return rp.withCaveatIfOwnController(moveController()), true
-	case findings[0].Is(ControllerNotDraining):
-		// The backlog is large, but no task in it is known to be stuck.
-		return ifLastedTwoMinutes(moveController()), true
-	case allHaveStatus(state.AgeUnknown) && !findings[0].Is(OfflinePartition):
-		// Without timestamps, only the operator can tell how long the work has been waiting.
-		return ifLastedTwoMinutes(moveController()), true
-	case allHaveStatus(state.InProgress):
-		return Plan{}, false
-	default:
-		return moveController(), true
-	}
 }
 
 // pendingTaskStatus returns the status of the controller task that f is waiting for.
@@ -137,8 +153,14 @@ func (rp *remedyPlanner) withCaveatIfOwnController(move Plan) Plan {
 	return move.withCaveat("the controller is kstate", "if it is only paused, let it continue instead")
 }
 
-// ifLastedTwoMinutes makes p apply only if the problem has lasted two minutes. Unlike Plan.withCondition, it
-// sets only the condition's text, so programs see p as unconditional. p is harmless even if the problem is recent.
+// ifLastedTwoMinutes makes p apply only if the problem has lasted two minutes. Programs may ignore the
+// condition, because p must be harmless even if the problem is recent.
 func ifLastedTwoMinutes(p Plan) Plan {
-	return sequence(Plan{condition: "if this has lasted for two minutes"}, p)
+	return p.withTextOnlyCondition("if this has lasted for two minutes")
+}
+
+// withTextOnlyCondition is like withCondition, but gives the condition no machine-readable form. So programs
+// see the plan as unconditional.
+func (p Plan) withTextOnlyCondition(condition string) Plan {
+	return sequence(Plan{condition: condition}, p)
 }
