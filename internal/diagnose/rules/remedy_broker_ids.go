@@ -9,44 +9,55 @@ import (
 )
 
 // This file has the remedies for a broker that may have come back with a new ID. Replicas are assigned
-// by ID, so the old broker then appears to be dead, and the new one, the newcomer, has no replicas.
+// by ID, so the old broker then appears to be dead, and the new one, the newcomer, is idle: it has no replicas.
 
 // restoreBrokerIDs is a Proposer for findings about dead brokers. It looks for newcomers that have
 // either a dead broker's logs or an ID that Kafka generated.
 func restoreBrokerIDs(rp *remedyPlanner, findings []*finding.Finding) (proposals []Proposal) {
-	withoutReplicas := rp.idleBrokers()
-	for _, newcomer := range withoutReplicas {
+	for _, newcomer := range rp.idleBrokers() {
 		oldIDs, hasOldLogs := rp.possibleOldIDs(newcomer)
 		hasGeneratedID := newcomer > lastStaticID
 		if !hasOldLogs && !hasGeneratedID {
 			continue
 		}
+		plan, safe := rp.chooseIDChange(newcomer, oldIDs, hasOldLogs)
+		if !safe {
+			continue
+		}
 
-		for _, plan := range rp.restoreID(newcomer) {
-			for _, f := range findings {
-				if slices.Contains(oldIDs, *f.Broker) {
-					proposals = append(proposals, Proposal{Plan: plan, For: f})
-				}
+		for _, f := range findings {
+			if slices.Contains(oldIDs, *f.Broker) {
+				proposals = append(proposals, Proposal{Plan: plan, For: f})
 			}
 		}
 	}
 	return proposals
 }
 
-// restoreID returns a plan that gives newcomer the ID of a broker that was down when it registered,
-// or nil if that isn't safe. The newcomer may be that same broker, or a replacement for it.
+// restoreID returns the remedies for a finding about the newcomer itself. There are none if
+// changing its ID isn't safe.
 func (rp *remedyPlanner) restoreID(newcomer int32) []Plan {
 	oldIDs, hasOldLogs := rp.possibleOldIDs(newcomer)
+	if plan, safe := rp.chooseIDChange(newcomer, oldIDs, hasOldLogs); safe {
+		return []Plan{plan}
+	}
+	return nil
+}
+
+// chooseIDChange returns a plan that gives newcomer one of oldIDs, the brokers that were down when it
+// registered. Unless there is exactly one, the plan has the operator look the ID up.
+func (rp *remedyPlanner) chooseIDChange(newcomer int32, oldIDs []int32, hasOldLogs bool) (plan Plan, safe bool) {
 	switch {
 	case len(oldIDs) == 1 && hasOldLogs:
-		return []Plan{returnToOldID(newcomer, oldIDs[0])}
+		return returnToOldID(newcomer, oldIDs[0]), true
 	case len(oldIDs) == 1:
-		return []Plan{rp.takeOverID(newcomer, oldIDs[0])}
+		return rp.replaceLostBroker(newcomer, oldIDs[0]), true
 	case !hasOldLogs && rp.answers().Knows(newcomer, state.AboutLogs):
 		// The newcomer has confirmed that it has no logs. Under an old ID, it could lead with empty ones.
-		return nil
+		return Plan{}, false
+	default:
+		return rp.lookUpOldIDs(newcomer), true
 	}
-	return []Plan{rp.lookUpOldIDs(newcomer)}
 }
 
 // returnToOldID returns the plan for a newcomer that still has the logs of broker oldID.
@@ -55,13 +66,10 @@ func returnToOldID(newcomer, oldID int32) Plan {
 	return sequence(stop(newcomer), setBrokerID(oldID), start(oldID)).withCondition(condition)
 }
 
-// takeOverID returns the plan for a newcomer that replaces broker oldID, but has an empty disk.
-func (rp *remedyPlanner) takeOverID(newcomer, oldID int32) Plan {
-	toStart := []int32{oldID}
-	withEmptyDisks := []int32{oldID}
+// replaceLostBroker returns the plan for a newcomer that takes the place of broker oldID with an empty disk.
+func (rp *remedyPlanner) replaceLostBroker(newcomer, oldID int32) Plan {
 	condition := fmt.Sprintf("if broker %d replaces broker %d, whose data is gone", newcomer, oldID)
-	return sequence(stop(newcomer), setBrokerID(oldID), rp.startWithLostDisks(toStart, withEmptyDisks)).
-		withCondition(condition)
+	return sequence(stop(newcomer), setBrokerID(oldID), rp.startAllWithLostDisks(oldID)).withCondition(condition)
 }
 
 // lookUpOldIDs returns the plan for a newcomer whose old ID only the operator can find out.

@@ -1,7 +1,6 @@
 package rules
 
 import (
-	"cmp"
 	"slices"
 
 	"kstate/internal/util/text"
@@ -12,7 +11,7 @@ import (
 
 // This file has the remedies for a topic deletion that is blocked, stalled or disabled. The controller
 // finishes a deletion only when all of the topic's brokers are up and none of its partitions is being
-// reassigned. To move the controller is to force the election of a new one.
+// reassigned.
 
 // unblockDeletion returns the plans that finish a blocked deletion by some means other than simply
 // starting the dead brokers.
@@ -45,37 +44,27 @@ func (rp *remedyPlanner) deleteDespiteLostBrokers(topic string) (plans []Plan) {
 		return nil
 	}
 
-	// If a broker holds a partition's last copy, the plan that starts it (see startSafely) covers a lost disk.
-	startedTogether := rp.startGroup(dead)
-	if !slices.ContainsFunc(startedTogether, rp.holdsLastCopy) {
-		var kept []int32 // none of them has kept its disk
-		plans = append(plans, withDiskCondition(rp.startWithLostDisks(dead, dead), kept, dead))
+	// The usual plan that starts these brokers already has a case for lost disks if one of them, or one
+	// that must start with them, holds a partition's last copy.
+	usualStartCoversLostDisks := slices.ContainsFunc(rp.startGroup(dead), rp.holdsLastCopy)
+	if !usualStartCoversLostDisks {
+		plans = append(plans, rp.startIfAllDisksLost(dead))
 	}
 
 	ifGone := text.Pluralf(len(dead), "if %s is gone for good", "if %s are gone for good", model.NameBrokers(dead))
 	return append(plans, rp.removeFromAssignments(dead, topic).withCondition(ifGone))
 }
 
+// startIfAllDisksLost returns a plan that starts dead brokers empty, under a condition such as "if broker 2
+// has lost its disk".
+func (rp *remedyPlanner) startIfAllDisksLost(dead []int32) Plan {
+	return withDiskCondition(rp.startAllWithLostDisks(dead...), nil, dead)
+}
+
 // endReassignmentsBlockingDeletion returns the plans for a deletion that is waiting for the topic's
-// reassignments: let them finish, or abandon them.
+// reassignments: let them finish, or give them up.
 func (rp *remedyPlanner) endReassignmentsBlockingDeletion(topic *model.Topic) (plans []Plan) {
-	var lagging []int32 // the brokers whose target replicas have yet to join the ISR
-	allCanCatchUp := true
-	for n, p := range topic.Partitions() {
-		if !p.Reassigning {
-			continue
-		}
-		progress := rp.reassignmentStatusOf(model.TP(topic.Name, n), p)
-		if progress.stage != targetsLagging {
-			continue
-		}
-		unlisted := model.Without(progress.lagging, lagging)
-		lagging = append(lagging, unlisted...)
-		if len(progress.blocked) > 0 {
-			allCanCatchUp = false
-		}
-	}
-	if len(lagging) > 0 && allCanCatchUp {
+	if lagging := rp.targetsWorthAwaiting(topic); len(lagging) > 0 {
 		plans = append(plans, awaitSyncUnsimulated(lagging...))
 	}
 
@@ -86,26 +75,48 @@ func (rp *remedyPlanner) endReassignmentsBlockingDeletion(topic *model.Topic) (p
 	return append(plans, sequence(rp.eraseAllMoves(topic.Name), moveController()))
 }
 
-// restartDeletion returns a plan that moves the controller so that the next one resumes a stalled deletion.
-func (rp *remedyPlanner) restartDeletion(topic string) Plan {
-	plan := moveController()
-
-	// The next controller will know only what is in ZooKeeper. Without a deletion request there, it
-	// would bring the topic back without its logs.
-	if !rp.lookupZnode(znode.DeleteTopicPath(topic)).Exists {
-		plan = sequence(manualStep("request the deletion of %s again", topic), plan)
+// targetsWorthAwaiting returns the brokers that have yet to catch up for the topic's reassignments to
+// finish. It returns nil if any of them is blocked, because waiting wouldn't help then.
+func (rp *remedyPlanner) targetsWorthAwaiting(topic *model.Topic) (ids []int32) {
+	for n, p := range topic.Partitions() {
+		if !p.Reassigning {
+			continue
+		}
+		status := rp.reassignmentStatusOf(model.TP(topic.Name, n), p)
+		if status.stage != targetsLagging {
+			continue
+		}
+		if len(status.blocked) > 0 {
+			return nil
+		}
+		ids = append(ids, model.Without(status.lagging, ids)...)
 	}
-
-	// rp may know only the controller's in-memory state. Its znodePlanner has the znodes.
-	znodePlanner := cmp.Or(rp.znodePlanner, rp)
-	if blockers := znodePlanner.blockersInZnodes(topic); blockers != nil {
-		return plan.withCaveat("the new controller will then wait for " + znodePlanner.blockersText(blockers))
-	}
-	return plan
+	return ids
 }
 
-// enableDeletion returns a plan that turns topic deletion on and then deletes the topic again. The
-// plan is the same for every finding.
+// restartDeletion returns a plan that has a new controller elected, which resumes a stalled deletion.
+func (rp *remedyPlanner) restartDeletion(topic string) Plan {
+	// The next controller will know only what is in ZooKeeper. Without a deletion request there, it
+	// would bring the topic back without its logs.
+	var requestAgain Plan
+	if !rp.lookupZnode(znode.DeleteTopicPath(topic)).Exists {
+		requestAgain = manualStep("request the deletion of %s again", topic)
+	}
+	return sequence(requestAgain, moveController()).withCaveat(rp.znodePlanner.nextControllerWaitCaveat(topic))
+}
+
+// nextControllerWaitCaveat returns a caveat that names what would block topic's deletion for a new
+// controller too, or "" if the znodes show no such obstacle.
+func (rp *remedyPlanner) nextControllerWaitCaveat(topic string) string {
+	blockers := rp.blockersInZnodes(topic)
+	if blockers == nil {
+		return ""
+	}
+	return "the new controller will then wait for " + rp.blockersText(blockers)
+}
+
+// enableDeletion returns a plan that turns topic deletion on and then deletes the topic again. It
+// takes a finding only so that rules can list it among their remedies.
 func (rp *remedyPlanner) enableDeletion(*finding.Finding) Plan {
 	// LinkedIn's Kafka can also turn deletion off with a znode, /topic_deletion_flag.
 	if rp.isDeletionDisabledByFlag() {

@@ -15,7 +15,7 @@ import (
 // Restarting a broker without a failed directory's data is dangerous if the broker is a partition's last
 // in-sync replica. It would lead with an empty log, and the other replicas would truncate all their records.
 
-// repairLogDirOfFinding calls repairLogDir for the finding's broker.
+// repairLogDirOfFinding returns the plan for a finding about a broker's failed log directory.
 func repairLogDirOfFinding(rp *remedyPlanner, f *finding.Finding) Plan {
 	return rp.repairLogDir(*f.Broker)
 }
@@ -23,27 +23,27 @@ func repairLogDirOfFinding(rp *remedyPlanner, f *finding.Finding) Plan {
 // repairLogDir returns the plan for a broker with a failed log directory. It offers to replace the
 // directory only if no partition's last in-sync replica may be there.
 func (rp *remedyPlanner) repairLogDir(id int32) Plan {
-	ifDataSaved := rp.restartAfterDirRepair(id, repairDir(id, "repair")).
+	ifDataSaved := rp.diagnoseRepairAndRestart(id, repairDir(id, "repair")).
 		withCondition("if the directory's data can be saved", factsAbout(finding.FactDirKept, id)...)
 
 	// If the partition states couldn't be read, there is no telling whether the data can be given up.
-	if missing := rp.known.Unread().CheckFacts(state.States); missing != nil {
-		return ifDataSaved.
-			withCaveat("do not restart it without that data, which may be the last in-sync copy: " + missing.Error())
+	if statesUnread := rp.known.Unread().CheckFacts(state.States); statesUnread != nil {
+		return ifDataSaved.withCaveat(
+			"do not restart it without that data, which may be the last in-sync copy: " + statesUnread.Error())
 	}
 
 	atRisk := rp.lastInSyncOnFailedDir(id)
 	if len(atRisk) == 0 {
-		return rp.restartAfterDirRepair(id, repairDir(id, "repair or replace"))
+		return rp.diagnoseRepairAndRestart(id, repairDir(id, "repair or replace"))
 	}
 	ifDataLost := rp.giveUpLogDir(id, atRisk).
 		withCondition("if its data is lost", factsAbout(finding.FactDirLost, id)...)
 	return firstThatApplies(ifDataSaved, ifDataLost)
 }
 
-// restartAfterDirRepair returns a plan that finds out why the broker's log directory has failed, carries
+// diagnoseRepairAndRestart returns a plan that finds out why the broker's log directory has failed, carries
 // out repair, and restarts the broker.
-func (rp *remedyPlanner) restartAfterDirRepair(id int32, repair Plan) Plan {
+func (rp *remedyPlanner) diagnoseRepairAndRestart(id int32, repair Plan) Plan {
 	var identifyDir Plan
 	if rp.hasUnidentifiedFailedDir(id) && !rp.answers().Informative() {
 		identifyDir = askBrokers("query the brokers to find out which directory has failed")
@@ -59,20 +59,25 @@ func (rp *remedyPlanner) restartAfterDirRepair(id int32, repair Plan) Plan {
 // broker's failed log directory. If it is unknown which replicas were in that directory, all of the
 // broker's replicas are considered.
 func (rp *remedyPlanner) lastInSyncOnFailedDir(id int32) (partitions []model.TopicPartition) {
-	const includeShuttingDown = false
-	knownFailedReplicas := rp.view.OnOfflineDirs(id)
+	failedReplicasUnknown := rp.view.OnOfflineDirs(id) == 0
 
 	for tp, p := range partitionsNotBeingDeleted(rp.view) {
 		otherIsOnline := slices.ContainsFunc(p.ISR(), func(other int32) bool {
-			return other != id && rp.view.IsReplicaOnline(other, tp, includeShuttingDown)
+			return other != id && rp.isOnlineAndStaying(other, tp)
 		})
 		isLastInSync := slices.Contains(p.ISR(), id) && !otherIsOnline
-		mayHaveFailed := rp.view.OnOfflineDir(id, tp) || knownFailedReplicas == 0
+		mayHaveFailed := failedReplicasUnknown || rp.view.OnOfflineDir(id, tp)
 		if isLastInSync && mayHaveFailed && len(model.Distinct(p.Assignment.Replicas)) > 1 {
 			partitions = append(partitions, tp)
 		}
 	}
 	return partitions
+}
+
+// isOnlineAndStaying reports whether the broker's replica of tp is online, and the broker isn't shutting down.
+func (c *knownCluster) isOnlineAndStaying(id int32, tp model.TopicPartition) bool {
+	const includeShuttingDown = false
+	return c.view.IsReplicaOnline(id, tp, includeShuttingDown)
 }
 
 // giveUpLogDir returns a plan that restarts the broker without its failed log directory. The broker is the
@@ -82,8 +87,9 @@ func (rp *remedyPlanner) giveUpLogDir(id int32, atRisk []model.TopicPartition) P
 	caveat := fmt.Sprintf("follow this order: if broker %d is restarted first, "+
 		"it will lead with an empty log and ALL records will be lost", id)
 
+	// Whichever replicas win, every partition may lose records, not only those that the elections list.
 	elect := rp.electAwayFromFailedDir(id, atRisk)
-	elect.mayLoseRecords = atRisk // whichever replicas win
+	elect.mayLoseRecords = atRisk
 	return sequence(elect, dropDir(id), rp.restart(id)).withSideEffect(finding.LosesRecords, loss).withCaveat(caveat)
 }
 
@@ -97,6 +103,8 @@ func (rp *remedyPlanner) electAwayFromFailedDir(id int32, atRisk []model.TopicPa
 				NamePartitions(atRisk))
 		}
 	}
+
+	// If no other partitions are offline, a command can select whole topics instead of naming these.
 	noOthersOffline := len(atRisk) == rp.view.OfflinePartitionCount
 	return rp.electBestReplicas(atRisk, noOthersOffline)
 }
@@ -109,7 +117,8 @@ func (rp *remedyPlanner) strayLogRemedies(f *finding.Finding) []Plan {
 
 	if p := rp.view.Partition(tp); p != nil {
 		// A broker with no assigned replicas may be one of tp's dead brokers, restarted under a new ID.
-		if rp.view.Hosts(id) == 0 && overlap(rp.downBeforeNewcomer(id), rp.view.Assignment(tp).Replicas) {
+		hasNoReplicas := rp.view.Hosts(id) == 0
+		if hasNoReplicas && overlap(rp.downBeforeNewcomer(id), rp.view.Assignment(tp).Replicas) {
 			return rp.restoreID(id)
 		}
 		if !p.IsOnline() {

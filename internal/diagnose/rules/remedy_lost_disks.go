@@ -1,6 +1,8 @@
 package rules
 
 import (
+	"slices"
+
 	"kstate/internal/util/text"
 	"kstate/model"
 )
@@ -16,6 +18,11 @@ import (
 //  4. Start the empty brokers.
 //
 // Throughout, lost lists the starting brokers whose disks are empty, and kept those that still have their data.
+
+// startAllWithLostDisks returns a plan that starts dead brokers that have all lost their disks.
+func (rp *remedyPlanner) startAllWithLostDisks(lost ...int32) Plan {
+	return rp.startWithLostDisks(lost, lost)
+}
 
 // startWithLostDisks returns a plan that starts a group of dead brokers, of which lost is a subset.
 func (rp *remedyPlanner) startWithLostDisks(group, lost []int32) Plan {
@@ -33,35 +40,59 @@ func (rp *remedyPlanner) startWithLostDisks(group, lost []int32) Plan {
 		return sequence(startKept, auditBeforeStarting(lost))
 	}
 
-	disableUnclean := rp.disableUnclean(topicsOf(impact.riskUnclean))
-	cleanElections := rp.electIntactReplicas(kept, impact)
-	noOthersOffline := !impact.othersStayOffline
-	uncleanElections := rp.electBestReplicas(impact.needUnclean, noOthersOffline)
+	// If no other partitions stay offline, a command can select whole topics instead of naming these.
+	uncleanElections := rp.electBestReplicas(impact.needUnclean, !impact.othersStayOffline)
 
 	startLost := startEmpty(lost...)
-	if uncleanElections.actions != nil {
+	if len(uncleanElections.actions) > 0 {
 		// If an election fails, the empty broker is still the last in-sync replica, and erases the others' records.
 		startLost = startLost.withTextAppended(" once the election has succeeded")
 	}
 
-	unavoidableLoss := Plan{mayLoseRecords: impact.emptied} // has no steps
-	return sequence(unavoidableLoss, disableUnclean, cleanElections, uncleanElections, startLost)
+	plan := sequence(
+		rp.disableUnclean(topicsOf(impact.mayElectByAccident)),
+		rp.electIntactReplicas(kept, lost, impact),
+		uncleanElections,
+		startLost,
+	)
+	plan.mayLoseRecords = slices.Concat(impact.withoutCopy, plan.mayLoseRecords)
+	return plan
 }
 
 // electIntactReplicas returns step 2 of the plan, which is empty if there is nothing to do.
-func (rp *remedyPlanner) electIntactReplicas(kept []int32, impact diskLossImpact) Plan {
-	if len(kept) == 0 {
-		if impact.needsFailover {
-			return moveController()
-		}
+func (rp *remedyPlanner) electIntactReplicas(kept, lost []int32, impact diskLossImpact) Plan {
+	switch {
+	case len(kept) == 0 && impact.needsFailover:
+		return moveController()
+	case len(kept) == 0:
 		return Plan{}
+	case len(rp.view.Live()) == 0:
+		return rp.startInOrderAndWait(kept, withIntactReplicasFirst(impact.canElectCleanly, kept, lost))
+	default:
+		return rp.startInOrderAndWait(kept, impact.canElectCleanly)
 	}
+}
 
-	// startInOrder starts the brokers in stages, and waits for every stage but the last.
-	stages, _ := planStartStages(kept, impact.intact)
-	lastStage := stages[len(stages)-1]
-	andWait := text.Pluralf(len(lastStage), " and wait until it is up", " and wait until they are up")
-	return rp.startInOrder(kept, impact.intact).withTextAppended("%s", andWait)
+// withIntactReplicasFirst returns a copy of partitions in which, for each one that has lost an in-sync
+// replica, it is risky to start any broker before an intact one. That is so if no broker is up: the first
+// becomes the controller and shrinks an ISR that is all down to one replica, which may be the lost one.
+// Kafka: ReplicaStateMachine.startup.
+func withIntactReplicasFirst(partitions []leaderlessPartition, kept, lost []int32) []leaderlessPartition {
+	adjusted := slices.Clone(partitions)
+	for i, p := range adjusted {
+		if overlap(p.deadInSync, lost) {
+			adjusted[i].riskyToStart = model.Without(kept, p.deadInSync)
+		}
+	}
+	return adjusted
+}
+
+// startInOrderAndWait is like startInOrder, but also waits for the brokers that start last.
+func (rp *remedyPlanner) startInOrderAndWait(ids []int32, offline []leaderlessPartition) Plan {
+	plan := rp.startInOrder(ids, offline)
+	startedLast := plan.actions[len(plan.actions)-1].brokers
+	andWait := text.Pluralf(len(startedLast), " and wait until it is up", " and wait until they are up")
+	return plan.withTextAppended("%s", andWait)
 }
 
 // cleanElectionMayFail reports whether a live in-sync replica has to be elected before one of the lost
@@ -84,8 +115,8 @@ type diskLossImpact struct {
 	// elected, as well as an in-sync replica on a lost disk.
 	needsFailover bool
 
-	// intact holds the partitions with an in-sync replica that starts with its data.
-	intact []leaderlessPartition
+	// canElectCleanly holds the partitions with an in-sync replica that starts with its data.
+	canElectCleanly []leaderlessPartition
 
 	// needUnclean holds the partitions whose starting in-sync replicas are all empty, but that have
 	// another replica to elect. mustCompareLogs is set if one of them has several such replicas, and
@@ -93,14 +124,14 @@ type diskLossImpact struct {
 	needUnclean     []model.TopicPartition
 	mustCompareLogs bool
 
-	// emptied holds the partitions whose starting in-sync replicas are all empty, and that have no
+	// withoutCopy holds the partitions whose starting in-sync replicas are all empty, and that have no
 	// other replica to elect.
-	emptied []model.TopicPartition
+	withoutCopy []model.TopicPartition
 
 	// othersStayOffline is set if a partition has no in-sync replica that is up or starting.
-	// riskUnclean holds those for which a starting broker could trigger an unclean election.
-	othersStayOffline bool
-	riskUnclean       []model.TopicPartition
+	// mayElectByAccident holds those for which a starting broker could trigger an unclean election.
+	othersStayOffline  bool
+	mayElectByAccident []model.TopicPartition
 }
 
 // assessDiskLoss works out what each offline partition needs if the brokers in kept and lost start.
@@ -117,13 +148,7 @@ func (rp *remedyPlanner) assessDiskLoss(kept, lost []int32) (impact diskLossImpa
 			}
 
 		case hasKeptInSync:
-			// A starting controller shrinks an ISR that is all down to one replica, which may be the
-			// lost one. So if no broker is up, an intact in-sync replica has to start first.
-			// Kafka: ReplicaStateMachine.startup.
-			if hasLostInSync && len(rp.view.Live()) == 0 {
-				p.riskyToStart = model.Without(kept, p.deadInSync) // p is a copy; planStartStages starts these later
-			}
-			impact.intact = append(impact.intact, p)
+			impact.canElectCleanly = append(impact.canElectCleanly, p)
 
 		case hasLostInSync && (hasKeptReplica || p.anyReplicaUp):
 			impact.needUnclean = append(impact.needUnclean, p.TopicPartition)
@@ -133,12 +158,12 @@ func (rp *remedyPlanner) assessDiskLoss(kept, lost []int32) (impact diskLossImpa
 			}
 
 		case hasLostInSync:
-			impact.emptied = append(impact.emptied, p.TopicPartition)
+			impact.withoutCopy = append(impact.withoutCopy, p.TopicPartition)
 
 		default:
 			impact.othersStayOffline = true
 			if overlap(p.riskyToStart, kept) || overlap(p.riskyToStart, lost) {
-				impact.riskUnclean = append(impact.riskUnclean, p.TopicPartition)
+				impact.mayElectByAccident = append(impact.mayElectByAccident, p.TopicPartition)
 			}
 		}
 	}

@@ -19,28 +19,37 @@ const maxMoveSimulationCost = 500
 // proposeFinishingMoves proposes the plans of finishMove for running reassignments. If there are too many to
 // simulate, it skips the simulation for those that are making progress.
 func proposeFinishingMoves(rp *remedyPlanner, findings []*finding.Finding) []Proposal {
-	proposals := perPartition((*remedyPlanner).finishMove)(rp, findings)
+	proposeForEach := perPartition((*remedyPlanner).finishMove)
+	proposals := proposeForEach(rp, findings)
 	if rp.moveSimulationCost() <= maxMoveSimulationCost {
 		return proposals
 	}
 
-	hasProposal := map[*finding.Finding]bool{}
+	proposals = append(proposals, rp.awaitRemainingMoves(findings, proposals)...)
 	for i, proposal := range proposals {
-		if f := proposal.For; f.InProgress {
-			proposals[i].Plan = proposal.Plan.withoutSimulation()
-			hasProposal[f] = true
+		if proposal.For.InProgress {
+			proposals[i].Plan = proposal.withoutSimulation()
 		}
 	}
+	return proposals
+}
 
-	// perPartition stops after maxFindingsWithPlans findings. For the rest, advise waiting.
+// awaitRemainingMoves proposes waiting for each reassignment that is making progress but has none of the
+// given proposals, as happens beyond the first maxFindingsWithPlans.
+func (rp *remedyPlanner) awaitRemainingMoves(findings []*finding.Finding, proposals []Proposal) (waits []Proposal) {
+	hasProposal := map[*finding.Finding]bool{}
+	for _, proposal := range proposals {
+		hasProposal[proposal.For] = true
+	}
+
 	for _, f := range findings {
 		if f.InProgress && !hasProposal[f] {
 			tp := partitionOf(f)
 			lagging := rp.reassignmentStatusOf(tp, rp.view.Partition(tp)).lagging
-			proposals = append(proposals, Proposal{For: f, Plan: awaitLaggingTargets(lagging).withoutSimulation()})
+			waits = append(waits, Proposal{For: f, Plan: awaitLaggingTargets(lagging)})
 		}
 	}
-	return proposals
+	return waits
 }
 
 // moveSimulationCost returns the cost that maxMoveSimulationCost limits.
@@ -56,28 +65,37 @@ func (rp *remedyPlanner) moveSimulationCost() int {
 
 // finishMove returns plans that let tp's reassignment complete, usually followed by one that
 // cancels it. Plans that start brokers are proposed separately.
-func (rp *remedyPlanner) finishMove(tp model.TopicPartition, p *model.Partition) (plans []Plan) {
-	reassignment := rp.reassignmentStatusOf(tp, p)
-	switch reassignment.stage {
-	case emptyTarget: // it can't complete, so remove it from the topic's znode
-		return []Plan{rp.eraseMove(tp)}
-	case targetsOffline: // choose other targets
-		plans = rp.replaceMove(tp, p)
-	case targetsLagging:
-		if len(reassignment.blocked) > 0 { // something other than a throttle holds them back
-			plans = rp.lagRemedies(tp, p, reassignment.blocked)
-		} else {
-			plans = rp.letTargetsCatchUp(tp, p, reassignment.lagging)
-		}
+func (rp *remedyPlanner) finishMove(tp model.TopicPartition, p *model.Partition) []Plan {
+	status := rp.reassignmentStatusOf(tp, p)
+	if status.stage == emptyTarget {
+		return []Plan{rp.eraseMove(tp)} // it can never complete
 	}
 
-	if rp.view.IsQueued(tp.Topic) { // the topic is being deleted
+	plans := rp.unblockMove(tp, p, status)
+	isBeingDeleted := rp.view.IsQueued(tp.Topic)
+	switch {
+	case isBeingDeleted:
 		return plans
-	}
-	if rp.predatesKafka24() { // Kafka can't cancel a single reassignment
+	case rp.predatesKafka24(): // Kafka can't cancel a single reassignment
 		return append(plans, rp.abandonMoves())
+	default:
+		return append(plans, rp.cancelReassignment(tp))
 	}
-	return append(plans, rp.cancelReassignment(tp))
+}
+
+// unblockMove returns the plans for targets that are offline or lagging. It returns nil for a
+// reassignment that is waiting for something else, such as a leader.
+func (rp *remedyPlanner) unblockMove(tp model.TopicPartition, p *model.Partition, status reassignmentStatus) []Plan {
+	switch {
+	case status.stage == targetsOffline:
+		return rp.replaceMove(tp, p)
+	case status.stage != targetsLagging:
+		return nil
+	case len(status.blocked) > 0: // something other than a throttle holds them back
+		return rp.lagRemedies(tp, p, status.blocked)
+	default:
+		return rp.letTargetsCatchUp(tp, p, status.lagging)
+	}
 }
 
 // letTargetsCatchUp returns the plans for a reassignment that is still replicating to the lagging
@@ -89,15 +107,18 @@ func (rp *remedyPlanner) letTargetsCatchUp(tp model.TopicPartition, p *model.Par
 		await = await.withoutSimulation()
 	}
 
+	// Other simulated followers always catch up. If the real ones may not, a simulation would mislead.
+	awaitInDoubt := await.withoutSimulation()
+
 	if throttles := rp.rateLimits(tp, p.Leader(), lagging...); len(throttles) > 0 {
 		unthrottle := rp.relieveThrottle(tp, throttles, lagging...)
 		switch {
 		case rp.isThrottleTooLow(tp, p, lagging...): // waiting would take hours or days
 			return []Plan{unthrottle, await}
-		case rp.mayFinishDespiteThrottle(tp, lagging): // it is likely to finish despite the throttle
+		case rp.mayFinishDespiteThrottle(tp, lagging):
 			return []Plan{await, unthrottle}
-		default:
-			return []Plan{unthrottle, await.withoutSimulation()}
+		default: // nothing shows that the followers are gaining on the leader
+			return []Plan{unthrottle, awaitInDoubt}
 		}
 	}
 
@@ -105,10 +126,9 @@ func (rp *remedyPlanner) letTargetsCatchUp(tp model.TopicPartition, p *model.Par
 		return remedies
 	}
 
-	// Simulated followers catch up even if the log sizes don't show the real ones doing so.
 	logSizesKnown := rp.ReplicationProgress(tp, lagging) != nil
 	if logSizesKnown && !rp.isCatchingUp(tp, lagging...) {
-		return []Plan{await.withoutSimulation()}
+		return []Plan{awaitInDoubt}
 	}
 	return []Plan{await}
 }
