@@ -9,42 +9,52 @@ import (
 
 // The usual remedies (Rule.Remedies) need the znodes and a ZooKeeper-mode controller. Those in this
 // file need only the partitions' leaders and ISRs. They serve KRaft clusters, and "pasted" input: the
-// output of kafka-topics.sh --describe, given to kstate in place of the znodes. Neither can be simulated.
+// output of kafka-topics.sh --describe, given to kstate in place of the znodes.
+//
+// Neither can be simulated, so the steps that otherwise would be, such as starts and elections, are
+// marked withoutSimulation. Checks and manual steps need no mark.
 
 // adviseByState returns plans for f based only on partition states, or nil if they suggest none.
 func (rp *remedyPlanner) adviseByState(f *finding.Finding) []Plan {
-	switch {
-	case f.Is(TopicWithoutISRs, OfflinePartition) && rp.topicsWithoutISRs()[f.About().Topic]:
-		// No partition of the topic has a leader or an ISR, so its state znodes may never have been written.
+	// If no partition of a topic has a leader or an ISR, its state znodes may never have been written.
+	if f.Is(TopicWithoutISRs, OfflinePartition) && rp.topicsWithoutISRs()[f.About().Topic] {
 		return []Plan{
 			inspectionStep("pass --zookeeper to see whether the brokers are registered and the states exist, and read controller.log"),
 		}
+	}
 
-	case f.Is(BrokerSuspect) && rp.pasteNeedsUncleanElection():
-		// The broker seems to be down, and an election has to wait for it.
-		return rp.plansForMissingBrokers([]int32{*f.Broker})
+	switch {
+	case f.Is(OfflinePartition, UnderReplicated, UnderMinISR):
+		return rp.refillISR(partitionOf(f))
+
+	case f.Is(UncleanElectionImminent):
+		tp := partitionOf(f)
+		return append(rp.refillISR(tp), rp.disableUncleanUrgently(tp.Topic).withoutSimulation())
 
 	case f.Is(DeletionMarked):
 		// A deletion waits for every broker that has a replica of the topic.
-		down := rp.downBrokersAmong(rp.topicHosts(f.Topic))
 		inspect := inspectionStep("pass --zookeeper to see what is blocking the deletion, or read controller.log")
-		return append(rp.plansForMissingBrokers(down), inspect)
+		return append(rp.plansForMissingBrokers(rp.deadBrokersHosting(f.Topic)), inspect)
 
-	case f.Is(ReassignmentInProgress) && rp.isPastedOutput():
+	case rp.isPastedOutput():
+		return rp.adviseOnPasteOnly(f)
+	}
+	return nil
+}
+
+// adviseOnPasteOnly returns the plans for the findings that have any only if the input was pasted.
+func (rp *remedyPlanner) adviseOnPasteOnly(f *finding.Finding) []Plan {
+	switch {
+	case f.Is(BrokerSuspect) && rp.pasteNeedsUncleanElection():
+		// The broker seems to be down, and the election has to wait for it.
+		return rp.plansForMissingBrokers([]int32{*f.Broker})
+
+	case f.Is(ReassignmentInProgress):
 		// A reassignment waits for every broker in its target.
 		down := rp.downBrokersAmong(rp.view.Assignment(partitionOf(f)).Target())
 		return rp.plansForMissingBrokers(down)
 
-	case f.Is(OfflinePartition, UnderReplicated, UnderMinISR, UncleanElectionImminent):
-		tp := partitionOf(f)
-		p := rp.view.Partition(tp)
-		plans := rp.plansForMissingReplicas(tp, p, awaitedReplicas(p)...)
-		if f.Is(UncleanElectionImminent) {
-			plans = append(plans, rp.disableUncleanUrgently(tp.Topic).withoutSimulation())
-		}
-		return plans
-
-	case f.Is(LeaderNotPreferred) && rp.isPastedOutput():
+	case f.Is(LeaderNotPreferred):
 		return rp.restorePreferredLeader(rp.view.Partition(partitionOf(f)))
 	}
 	return nil
@@ -65,8 +75,13 @@ func (rp *remedyPlanner) restorePreferredLeader(p *model.Partition) []Plan {
 	return []Plan{rp.electAllPreferred().withoutSimulation()}
 }
 
-// plansForMissingReplicas returns plans that bring back tp's missing replicas on the given brokers.
-// Besides those of plansForMissingBrokers, it proposes plans that are specific to the partition.
+// refillISR returns plans that bring back all the replicas that tp is waiting for.
+func (rp *remedyPlanner) refillISR(tp model.TopicPartition) []Plan {
+	p := rp.view.Partition(tp)
+	return rp.plansForMissingReplicas(tp, p, awaitedReplicas(p)...)
+}
+
+// plansForMissingReplicas returns plans that bring tp's replicas on the given brokers, dead or live, into its ISR.
 func (rp *remedyPlanner) plansForMissingReplicas(tp model.TopicPartition, p *model.Partition, ids ...int32) []Plan {
 	down := rp.downBrokersAmong(ids)
 	up := model.Without(ids, down)
@@ -83,7 +98,7 @@ func (rp *remedyPlanner) plansForMissingReplicas(tp model.TopicPartition, p *mod
 		// Older tools show a partition that is being reassigned as merely under-replicated.
 		plans = append(plans, lookForReassignments())
 	}
-	plans = append(plans, rp.examineSuspectLeader(tp, p)...) // examine the leader, if it seems to cause the lag
+	plans = append(plans, rp.examineSuspectLeader(tp, p)...)
 	plans = append(plans, rp.plansForMissingBrokers(ids)...)
 	if len(up) > 0 && p.IsOnline() {
 		plans = append(plans, awaitSyncUnsimulated(up...))
@@ -91,12 +106,12 @@ func (rp *remedyPlanner) plansForMissingReplicas(tp model.TopicPartition, p *mod
 	return plans
 }
 
-// plansForMissingBrokers returns the plans for brokers whose replicas are missing from an ISR.
-// It proposes starting the dead brokers and checking the live ones.
+// plansForMissingBrokers returns a plan that starts the dead ones among the given brokers, and a plan for
+// each live one that checks it.
 func (rp *remedyPlanner) plansForMissingBrokers(ids []int32) (plans []Plan) {
 	// Other dead brokers may have to start along with these, if they share an offline partition.
 	if toStart := rp.startGroup(ids); len(toStart) > 0 {
-		plans = append(plans, rp.startMissingBrokers(toStart).withoutSimulation())
+		plans = append(plans, rp.startForElections(toStart).withoutSimulation())
 	}
 
 	for _, id := range ids {
@@ -107,9 +122,9 @@ func (rp *remedyPlanner) plansForMissingBrokers(ids []int32) (plans []Plan) {
 	return plans
 }
 
-// startMissingBrokers returns a plan that starts the given brokers in a safe order. If an unclean
-// election has to follow, it starts all dead brokers, because any replica may have the most records.
-func (rp *remedyPlanner) startMissingBrokers(ids []int32) Plan {
+// startForElections returns a plan that starts the given brokers in an order that keeps elections clean.
+// If an unclean one has to follow, it starts all dead brokers, because any replica may have the most records.
+func (rp *remedyPlanner) startForElections(ids []int32) Plan {
 	if rp.pasteNeedsUncleanElection() {
 		startAll := rp.startInOrder(rp.downBrokers(), rp.leaderlessPartitions())
 		return sequence(startAll, rp.auditToCompareLogs())
@@ -117,8 +132,9 @@ func (rp *remedyPlanner) startMissingBrokers(ids []int32) Plan {
 	return rp.startInOrder(ids, rp.leaderlessPartitions())
 }
 
-// pasteNeedsUncleanElection reports whether pasted output shows a partition that can't get a leader
-// from its ISR. It ignores topics that have no ISRs at all, whose states may never have been written.
+// pasteNeedsUncleanElection reports whether pasted output shows any partition that can't get a leader
+// from its ISR. One is enough to change the advice for the whole cluster: start every broker, then compare
+// the logs. It ignores topics that have no ISRs at all, whose states may never have been written.
 func (rp *remedyPlanner) pasteNeedsUncleanElection() bool {
 	return rp.isPastedOutput() && slices.ContainsFunc(rp.leaderlessPartitions(), func(p leaderlessPartition) bool {
 		return p.needsUncleanElection() && !rp.topicsWithoutISRs()[p.Topic]

@@ -8,7 +8,7 @@ import (
 )
 
 // This file has the remedies for an under-replicated partition whose followers are up but out of
-// sync. The first choice is to wait for them. A restart is only for a laggard: a follower that stays
+// sync. The first choice is to wait for them. A restart is only for a stuck follower, one that stays
 // behind for no known reason.
 
 // letCatchUp returns the plans for tp's live, out-of-sync followers. In order, they are to:
@@ -44,11 +44,13 @@ func (rp *remedyPlanner) awaitFollowers(tp model.TopicPartition, ids ...int32) P
 	if isRecreated && !rp.answers().Informative() {
 		query := askBrokers(fmt.Sprintf("query the brokers to see whether they are serving %s, "+
 			"which was deleted and recreated", tp.Topic))
-		return sequence(query, awaitSyncUnsimulated(ids...).withTextAppended(" if they are")).withoutSimulation()
+		// This continues the sentence: "..., then wait for broker 2 to catch up if they are".
+		awaitIfServing := awaitSyncUnsimulated(ids...).withTextAppended(" if they are")
+		return sequence(query, awaitIfServing)
 	}
 
 	// A single measurement can't show whether the lag is shrinking.
-	if lagging := rp.unexpectedlyBehind(tp, ids); len(lagging) > 0 {
+	if lagging := rp.followersToMeasureAgain(tp, ids); len(lagging) > 0 {
 		measureAgain := inspectionStep("audit again in a minute. "+
 			"If the lag on %s has not shrunk, the likely cause is %s; remove the bottleneck or reduce the write load",
 			model.NameBrokers(lagging), slownessCauses)
@@ -57,18 +59,19 @@ func (rp *remedyPlanner) awaitFollowers(tp model.TopicPartition, ids ...int32) P
 	return awaitSyncUnsimulated(ids...)
 }
 
-// unexpectedlyBehind returns those of the followers that were measured to be behind the leader,
-// although no restart, reassignment or throttle explains it.
-func (rp *remedyPlanner) unexpectedlyBehind(tp model.TopicPartition, followers []int32) (ids []int32) {
+// followersToMeasureAgain returns those of the followers that were measured to be behind the leader,
+// although no reassignment, throttle or recent start explains it.
+func (rp *remedyPlanner) followersToMeasureAgain(tp model.TopicPartition, followers []int32) (ids []int32) {
 	for _, id := range followers {
-		progress := rp.ReplicationProgress(tp, []int32{id})
+		progress := rp.measureProgress(tp, []int32{id})
 		if progress == nil || progress.RecordsBehind == nil {
 			continue
 		}
 
-		// ReplicationProgress estimates the time remaining only for a reassignment or a throttle.
-		isReassignedOrThrottled := !progress.Untimed
-		if !isReassignedOrThrottled && !rp.unchangedSinceStart(id, tp) {
+		p := rp.view.Partition(tp)
+		isThrottled := len(rp.rateLimits(tp, p.Leader(), id)) > 0
+		hasJustStarted := rp.unchangedSinceStart(id, tp)
+		if !p.Reassigning && !isThrottled && !hasJustStarted {
 			ids = append(ids, id)
 		}
 	}
@@ -88,14 +91,15 @@ func (rp *remedyPlanner) laggards(tp model.TopicPartition, p *model.Partition) (
 	outOfSync := model.Without(rp.laggingReplicas(tp, p), p.Assignment.Adding)
 	for _, id := range outOfSync {
 		cause, _ := rp.lagCause(tp, p, id)
-		if cause == nil && !rp.isCatchingUp(tp, id) && !rp.unchangedSinceStart(id, tp) {
+		hasJustStarted := rp.unchangedSinceStart(id, tp)
+		if cause == nil && !hasJustStarted && !rp.isCatchingUp(tp, id) {
 			ids = append(ids, id)
 		}
 	}
 	return ids
 }
 
-// restartLaggards returns a plan for each of tp's laggards that restarts it.
+// restartLaggards returns a plan for each of tp's stuck followers that restarts it.
 func (rp *remedyPlanner) restartLaggards(tp model.TopicPartition, p *model.Partition) (plans []Plan) {
 	for _, id := range rp.laggards(tp, p) {
 		plans = append(plans, rp.restartLaggard(id))
@@ -103,7 +107,7 @@ func (rp *remedyPlanner) restartLaggards(tp model.TopicPartition, p *model.Parti
 	return plans
 }
 
-// restartLaggard returns a plan that restarts a laggard. If the controller wouldn't notice the
+// restartLaggard returns a plan that restarts a stuck follower. If the controller wouldn't notice the
 // restart, the plan refers to "kstate why controller" instead.
 func (rp *remedyPlanner) restartLaggard(id int32) Plan {
 	if !rp.controllerNoticesRestarts() {
@@ -112,7 +116,7 @@ func (rp *remedyPlanner) restartLaggard(id int32) Plan {
 	return rp.restartAfterError(id)
 }
 
-// restartAfterError returns a plan that restarts a lagging follower only if its replication stopped
+// restartAfterError returns a plan that restarts a follower only if its replication stopped
 // after an error. In any other case, a restart would needlessly drop it from more ISRs. The plan
 // isn't simulated, because a restart always helps in a simulation.
 // Kafka: AbstractFetcherThread.markPartitionFailed.

@@ -10,13 +10,11 @@ import (
 )
 
 // A follower truncates its log to match the leader's as soon as it fetches. If the leader has lost
-// records, that may destroy their last copy, so the plans in this file back up such logs first.
+// records, that may destroy their last copy, so the plans in this file save such logs first.
 // Kafka: AbstractFetcherThread.truncateToEpochEndOffsets.
-//
-// lastCopies maps each partition whose leader has lost records to the brokers that may still have them.
 
-// salvageLostRecords returns the plan for a partition whose leader has lost records. It saves the logs of
-// replicas that may still have the records, or else advises resending them.
+// salvageLostRecords returns the plan for a partition whose leader has lost records. It saves the logs
+// of replicas that may still have the records, or else advises resending them.
 func (rp *remedyPlanner) salvageLostRecords(f *finding.Finding) Plan {
 	if holders := rp.lastCopies()[partitionOf(f)]; holders != nil {
 		return rp.saveLogs(holders)
@@ -24,21 +22,31 @@ func (rp *remedyPlanner) salvageLostRecords(f *finding.Finding) Plan {
 	return inspectionStep("find out which records the producers need to resend, because Kafka can't recover them")
 }
 
-// saveLogsBefore returns a step to run before p that backs up the logs whose lost records p
-// might cause to be truncated. The plan is empty if there are no such logs.
+// saveLogsBefore returns a step to run before p, which saves the last copies that p might cause to be
+// truncated. The plan is empty if there are none.
 func (rp *remedyPlanner) saveLogsBefore(p Plan) Plan {
-	save := rp.saveLogs(rp.mayResumeFetchingAfter(p))
-
-	// The dashboard can start only simulated brokers, which have no files to save. An empty list of
-	// commands lets it skip this step, whereas nil would keep it from running the plan at all.
-	if len(save.actions) > 0 && p.StartsBrokers() {
-		save.actions[0].dashboardCommands = []command.Command{}
+	save := rp.saveLogs(rp.brokersFetchingAfter(p))
+	if p.StartsBrokers() {
+		// The dashboard can start only simulated brokers, which have no files to save.
+		return save.skippedByDashboard()
 	}
 	return save
 }
 
-// mayResumeFetchingAfter returns the brokers whose replicas might resume fetching as a result of p.
-func (rp *remedyPlanner) mayResumeFetchingAfter(p Plan) []int32 {
+// skippedByDashboard returns a copy of p for whose actions the dashboard has nothing to do. Unlike a
+// manual step, such an action doesn't keep the dashboard from carrying out the rest of a plan.
+func (p Plan) skippedByDashboard() Plan {
+	p.actions = slices.Clone(p.actions)
+	for i := range p.actions {
+		p.actions[i].dashboardCommands = []command.Command{} // nil would mean that it can't be done
+	}
+	return p
+}
+
+// brokersFetchingAfter returns the brokers whose replicas might resume fetching as a result of p.
+// It may repeat an ID.
+func (rp *remedyPlanner) brokersFetchingAfter(p Plan) []int32 {
+	// ActionOther counts, because a manual step on a broker may start or repair it.
 	repaired := p.Brokers(finding.ActionStart, finding.ActionRestart, finding.ActionRepairNetwork, finding.ActionOther)
 	mayChangeLeaders := p.Has(MoveController, ElectNamed, ElectUnclean, StartEmptyBroker)
 	if len(repaired) == 0 && !mayChangeLeaders {
@@ -49,7 +57,7 @@ func (rp *remedyPlanner) mayResumeFetchingAfter(p Plan) []int32 {
 	return append(repaired, rp.view.Live()...)
 }
 
-// saveLogs returns a plan that backs up the logs on the given brokers that may hold the last copy
+// saveLogs returns a plan that saves the logs on the given brokers that may hold the last copy
 // of lost records. The plan is empty if there are no such logs.
 func (rp *remedyPlanner) saveLogs(ids []int32) Plan {
 	partitions, brokers := rp.lastCopiesOn(ids)
@@ -57,16 +65,18 @@ func (rp *remedyPlanner) saveLogs(ids []int32) Plan {
 		return Plan{}
 	}
 
-	format := "save a copy of the logs for %s on %s"
-	if len(partitions) > ShortListLen+1 { // too many for NamePartitions to list each one
-		format = "save a copy of the logs for %s on %s (kstate audit --limit 0 lists them all)"
+	description := fmt.Sprintf("save a copy of the logs for %s on %s",
+		NamePartitions(partitions), model.NameBrokers(brokers))
+	if tooManyToNameEach(partitions) {
+		description += " (kstate audit --limit 0 lists them all)"
 	}
-	save := planOf(action{
-		verb:        finding.ActionSaveLogs,
-		brokers:     brokers,
-		description: fmt.Sprintf(format, NamePartitions(partitions), model.NameBrokers(brokers)),
-	})
+	save := planOf(action{verb: finding.ActionSaveLogs, brokers: brokers, description: description})
 	return save.withCaveat("as soon as a replica follows a leader, it deletes any records that the leader doesn't have")
+}
+
+// tooManyToNameEach reports whether NamePartitions summarizes the partitions instead of listing them.
+func tooManyToNameEach(partitions []model.TopicPartition) bool {
+	return len(partitions) > ShortListLen+1
 }
 
 // lastCopiesOn returns the partitions whose lost records may still be on the given brokers, and
