@@ -6,8 +6,6 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
-	"kstate/model/finding"
-	"kstate/model/znode"
 )
 
 // This file detects half-deleted topics. A topic is half deleted if somebody removed its request from
@@ -17,6 +15,11 @@ import (
 // That can look like an ordinary outage, whose remedy is to start the dead brokers. Here that is dangerous: a
 // broker that has deleted its log may be elected, and the other replicas would then truncate theirs. So the
 // deletion must be cancelled first.
+//
+// Two questions are answered separately, and a topic can be in both results:
+//
+//   - halfDeleted: does the topic look half deleted? It has no leaders, and its logs are or may be gone.
+//   - doubtfulOutages: short of that certainty, could starting a broker erase a partition's last copy?
 
 // findHalfDeleted returns the topics that are (state.Yes) or may be (state.Undecided) half deleted.
 // halfDeleted caches the result.
@@ -26,47 +29,33 @@ func (c *knownCluster) findHalfDeleted() map[string]state.Verdict {
 	}
 	verdicts := c.znodes.HalfDeleted()
 
-	// Drop the uncertain cases in which something else explains why the topic has no leaders.
+	// Drop the uncertain cases in which something else explains why the topic has no leaders. As none of
+	// its partitions has one, the first serves as a sample.
 	maps.DeleteFunc(verdicts, func(topic string, verdict state.Verdict) bool {
-		return verdict != state.Yes && c.cannotElect(model.TP(topic, 0))
+		return verdict == state.Undecided && c.electionMayBeBlocked(model.TP(topic, 0))
 	})
 
 	// Add the fully offline topics that the controller still has queued for deletion. The brokers'
 	// responses may be missing, or may be older than the removal of the logs.
 	for _, topic := range c.queuedWithoutRequest() {
-		t := c.view.Topic(topic)
-		if verdicts[topic] != state.Yes && t.PartitionCounts[model.OfflinePartition] == t.PartitionCount() {
+		if verdicts[topic] != state.Yes && isEveryPartitionOffline(c.view.Topic(topic)) {
 			verdicts[topic] = state.Undecided
 		}
 	}
 	return verdicts
 }
 
-// cannotElect reports whether something may be keeping the controller from electing any leader for tp.
-func (c *knownCluster) cannotElect(tp model.TopicPartition) bool {
-	if _, err := c.electionFailure(); err != nil {
-		return true
-	}
-	if c.controllerStatus().Status != model.ControllerActive || c.facts.Hold.Paused {
-		return true
-	}
-
-	// The controller must be able to update the state znode. An ACL or a later controller epoch prevents that.
-	aclDenies := c.znodes.Writers(znode.TopicPartitionStatePath(tp)) != nil
-	if aclDenies || c.unverifiedStateWriters(tp) != nil {
-		return true
-	}
-	p := c.view.Partition(tp)
-	return p != nil && c.hasStateFromLaterEpoch(p)
+func isEveryPartitionOffline(t *model.Topic) bool {
+	return t.PartitionCounts[model.OfflinePartition] == t.PartitionCount()
 }
 
 // queuedWithoutRequest returns the sorted topics that the controller will delete even though their
 // deletion requests have been removed.
 func (c *knownCluster) queuedWithoutRequest() (topics []string) {
-	// Facts.Blockers describes the deletions in the controller's memory.
+	// Compare the controller's memory (Facts.Blockers) with ZooKeeper (c.view).
 	for topic, inMemory := range c.facts.Blockers {
-		hasRequest := c.view.IsQueued(topic)
-		if inMemory.isQueued && c.view.KnowsTopic(topic) && !hasRequest {
+		isQueuedInZooKeeper := c.view.IsQueued(topic)
+		if inMemory.isQueued && !isQueuedInZooKeeper && c.view.KnowsTopic(topic) {
 			topics = append(topics, topic)
 		}
 	}
@@ -119,29 +108,34 @@ func (c *knownCluster) startMayTruncateOthers(tp model.TopicPartition, mayHaveRe
 	return nextLeaderIsDown && len(model.Without(mayHaveRecords, l.ISR)) > 0
 }
 
-// suspectsDeletion returns the topic's entry in halfDeleted, if findings should mention it yet. Warnings on
-// plans must not wait, so they use halfDeleted directly.
-func (c *knownCluster) suspectsDeletion(topic string) (verdict state.Verdict, suspected bool) {
-	verdict, suspected = c.halfDeleted()[topic]
-
-	// The controller may still elect the topic's leaders, unless kstate has seen it queue the deletion.
-	if suspected && c.znodes.Backlog().AwaitsElection(topic) && !slices.Contains(c.queuedWithoutRequest(), topic) {
+// suspectsDeletion looks up topic in halfDeleted, for use in a finding. It ignores a topic that may lack
+// leaders only because the controller has yet to elect them.
+func (c *knownCluster) suspectsDeletion(topic string) (verdict state.Verdict, found bool) {
+	verdict, found = c.halfDeleted()[topic]
+	if found && c.mayStillElectLeadersOf(topic) {
 		return state.No, false
 	}
-	return verdict, suspected
+	return verdict, found
 }
 
-// blameHalfDeletion amends cause, which explains why tp is offline. It replaces the text if the topic is
-// half deleted, and adds a sentence if it may be.
-func (c *knownCluster) blameHalfDeletion(cause *finding.Cause, tp model.TopicPartition) {
-	verdict, suspected := c.suspectsDeletion(tp.Topic)
+// mayStillElectLeadersOf reports whether the controller has an election pending for topic, and isn't known to
+// have queued its deletion.
+func (c *knownCluster) mayStillElectLeadersOf(topic string) bool {
+	return c.znodes.Backlog().AwaitsElection(topic) && !slices.Contains(c.queuedWithoutRequest(), topic)
+}
+
+// mentionHalfDeletion takes the usual explanation of why a partition of topic is offline. It returns another
+// one if the topic is half deleted, adds a sentence if it may be, and otherwise returns it unchanged.
+func (c *knownCluster) mentionHalfDeletion(topic, explanation string) string {
+	verdict, looksHalfDeleted := c.suspectsDeletion(topic)
 	switch {
 	case verdict == state.Yes:
-		cause.Text = "the live brokers no longer have its records, " +
+		return "the live brokers no longer have its records, " +
 			"probably because the topic was being deleted and the request was removed by hand"
-	case suspected || c.doubtfulOutages()[tp.Topic]:
-		cause.Text += ". Its log may be gone if the topic was being deleted and the request was removed by hand"
+	case looksHalfDeleted || c.doubtfulOutages()[topic]:
+		return explanation + ". Its log may be gone if the topic was being deleted and the request was removed by hand"
 	}
+	return explanation
 }
 
 // needsCancelling reports whether topic has no deletion request, but its deletion has to be cancelled before its

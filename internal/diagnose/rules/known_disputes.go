@@ -5,7 +5,6 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
-	"kstate/model/znode"
 )
 
 // This file examines partitions and topics on which the brokers disagree with ZooKeeper. A partition is
@@ -14,35 +13,42 @@ import (
 //
 // Below, "reported" is the brokers' version of a partition, and "stored" is ZooKeeper's.
 
-// disputeOf returns the brokers' metadata for tp, which must be disputed.
+// disputeOf returns the brokers' metadata for tp, or nil if tp isn't disputed.
 func (c *knownCluster) disputeOf(tp model.TopicPartition) *state.ReportedPartition {
 	disputes := c.znodes.Disputes()
-	i := slices.IndexFunc(disputes, func(p state.ReportedPartition) bool { return p.TopicPartition() == tp })
-	return &disputes[i]
+	for i := range disputes {
+		if disputes[i].TopicPartition() == tp {
+			return &disputes[i]
+		}
+	}
+	return nil
 }
 
 // findRolledBack returns the sorted partitions whose state znodes appear to have been restored from a
-// backup. rolledBack caches the result.
+// backup. c.rolledBack caches the result.
 func (c *knownCluster) findRolledBack() []state.ReportedPartition {
 	// The usual sign is that the brokers report a higher leader epoch than ZooKeeper.
-	rolledBack := c.znodes.AheadOfZnodes()
-
-	// That sign disappears once the controller updates the znode and tells the brokers. But both ISRs may
-	// then contain a replica that a reassignment deleted after the backup.
+	partitions := c.znodes.AheadOfZnodes()
 	for _, reported := range c.znodes.Disputes() {
-		stored := c.view.Leadership(reported.TopicPartition())
-		if reported.Epoch > stored.LeaderEpoch {
-			continue // already listed
-		}
-		if c.hasDeletedReplica(&reported, stored.ISR) && c.hasDeletedReplica(&reported, reported.ISR) {
-			rolledBack = append(rolledBack, reported)
+		if c.wasUpdatedSinceRollback(&reported) {
+			partitions = append(partitions, reported)
 		}
 	}
 
-	slices.SortFunc(rolledBack, func(a, b state.ReportedPartition) int {
+	slices.SortFunc(partitions, func(a, b state.ReportedPartition) int {
 		return a.TopicPartition().Compare(b.TopicPartition())
 	})
-	return rolledBack
+	return partitions
+}
+
+// wasUpdatedSinceRollback reports whether the controller seems to have updated a restored state znode and told
+// the brokers. Their leader epoch is then no longer ahead of the znode's. What gives the backup away is that
+// both the stored and the reported ISR contain a replica that a reassignment has deleted since.
+func (c *knownCluster) wasUpdatedSinceRollback(reported *state.ReportedPartition) bool {
+	stored := c.view.Leadership(reported.TopicPartition())
+	return reported.Epoch <= stored.LeaderEpoch &&
+		c.hasDeletedReplica(reported, stored.ISR) &&
+		c.hasDeletedReplica(reported, reported.ISR)
 }
 
 // hasDeletedReplica reports whether isr contains a broker whose replica appears to have been deleted: the
@@ -64,18 +70,18 @@ func (c *knownCluster) isReportCredible(reported *state.ReportedPartition) bool 
 }
 
 // isServedDespiteZnode reports whether the brokers still appear to be serving tp, whatever its state znode says.
-// Either they haven't heard of the stored state, or it was rolled back and they have kept their leader.
 func (c *knownCluster) isServedDespiteZnode(tp model.TopicPartition) bool {
-	if c.isServedFromOlderState(tp) {
-		return true
-	}
+	return c.isServedFromOlderState(tp) || c.isServedDespiteRollback(tp)
+}
 
-	rolledBack := c.rolledBack()
-	i, isRolledBack := slices.BinarySearchFunc(rolledBack, tp, compareReportedPartition)
-	if !isRolledBack {
+// isServedDespiteRollback reports whether tp's state znode was rolled back, but the brokers have kept their leader.
+func (c *knownCluster) isServedDespiteRollback(tp model.TopicPartition) bool {
+	partitions := c.rolledBack()
+	i, found := slices.BinarySearchFunc(partitions, tp, compareReportedPartition)
+	if !found {
 		return false
 	}
-	reported := &rolledBack[i]
+	reported := &partitions[i]
 	return reported.Leader != model.NoLeader && c.isReportCredible(reported)
 }
 
@@ -111,15 +117,6 @@ func (c *knownCluster) brokersAreBehindZnode(reported *state.ReportedPartition) 
 	}
 	stored := c.view.Leadership(reported.TopicPartition())
 	return reported.Epoch < stored.LeaderEpoch
-}
-
-// statePredatesController reports whether tp's state is known to have been written before the controller took over.
-func (c *knownCluster) statePredatesController(tp model.TopicPartition) bool {
-	if c.facts.Written == nil {
-		return false
-	}
-	writtenAt := c.facts.Written(znode.TopicPartitionStatePath(tp)) // 0 if unknown
-	return writtenAt > 0 && writtenAt < c.facts.Written(znode.ControllerPath)
 }
 
 // missingTopics returns the topics that the brokers serve but ZooKeeper doesn't have.

@@ -86,15 +86,18 @@ func (c *knownCluster) leaderNotLiveCause(tp model.TopicPartition, leader int32)
 func (c *knownCluster) noLiveISRMemberCause(tp model.TopicPartition, p *model.Partition) finding.Cause {
 	evidence := []finding.Evidence{c.stateEvidence(tp)}
 	evidence = append(evidence, c.offlineReplicaEvidence(tp, p.Leadership.ISR)...)
-	cause := finding.Cause{
+	return finding.Cause{
 		Kind:      state.NoLiveIsrMember,
-		Text:      c.describeLostISR(p.Leadership.ISR),
+		Text:      c.whyNoISRMemberIsLive(tp, p),
 		Blocking:  true,
 		BlockedBy: c.cleanElectionBlockers(tp, p),
 		Evidence:  evidence,
 	}
-	c.blameHalfDeletion(&cause, tp) // rewords the cause if the topic may be partly deleted
-	return cause
+}
+
+// whyNoISRMemberIsLive returns the text of the cause for state.NoLiveIsrMember.
+func (c *knownCluster) whyNoISRMemberIsLive(tp model.TopicPartition, p *model.Partition) string {
+	return c.mentionHalfDeletion(tp.Topic, c.describeLostISR(p.Leadership.ISR))
 }
 
 func (c *knownCluster) isrNotAssignedCause(tp model.TopicPartition, p *model.Partition) finding.Cause {
@@ -111,9 +114,8 @@ func (c *knownCluster) isrNotAssignedCause(tp model.TopicPartition, p *model.Par
 func (c *knownCluster) missingElectionCause(tp model.TopicPartition) finding.Cause {
 	evidence := []finding.Evidence{c.stateEvidence(tp), c.controllerEvidence()}
 	description, moreEvidence := c.whyNoLeaderIsElected(tp)
-	cause := newBlockingCause(state.ElectableNow, description, append(evidence, moreEvidence...)...)
-	c.blameHalfDeletion(&cause, tp) // rewords the cause if the topic may be partly deleted
-	return cause
+	description = c.mentionHalfDeletion(tp.Topic, description)
+	return newBlockingCause(state.ElectableNow, description, append(evidence, moreEvidence...)...)
 }
 
 // uncleanDisabledCause returns the cause for a partition that only an unclean election could bring online.

@@ -180,9 +180,8 @@ func (c *knownCluster) laggingReplicas(tp model.TopicPartition, p *model.Partiti
 		return nil
 	}
 
-	const includeShuttingDown = false
 	outOfSync := model.Without(p.Assignment.Replicas, p.ISR())
 	return slices.DeleteFunc(outOfSync, func(id int32) bool {
-		return p.IsObserver(id) || !c.view.IsReplicaOnline(id, tp, includeShuttingDown)
+		return p.IsObserver(id) || !c.hasReplicaOnline(id, tp)
 	})
 }

@@ -1,13 +1,16 @@
 package rules
 
 import (
+	"time"
+
 	"kstate/internal/cluster/state"
 	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
-// This file reads single znodes by path. A znode can fail in two ways: ZooKeeper may not return it, or
-// it may be unparsable, meaning that it was read but its data couldn't be decoded.
+// This file reads single znodes by path, and tells when they were written. A znode can fail in two ways:
+// ZooKeeper may not return it, or it may be unparsable, meaning that it was read but its data couldn't be decoded.
 
 // lookupZnode reports whether the znode at path exists and, if so, its version.
 func (c *knownCluster) lookupZnode(path string) state.ZnodeInfo { return c.reader.Lookup(path) }
@@ -56,4 +59,30 @@ func (c *knownCluster) describeUnreadable(path, fallback string) string {
 		return znodeErr.Short()
 	}
 	return text.Printable(fallback)
+}
+
+// timeSinceZnodeWrite returns how long ago the znode at path was last written.
+func (c *knownCluster) timeSinceZnodeWrite(path string) (age time.Duration, known bool) {
+	if c.facts.Written == nil {
+		return 0, false
+	}
+	return c.znodes.Age(c.facts.Written(path))
+}
+
+// timeToLearnOfWrite returns how long a broker has had to learn of the last write to the znode at path. That
+// is the time since the write or since the broker registered, whichever was later.
+func (c *knownCluster) timeToLearnOfWrite(id int32, path string) (elapsed time.Duration, known bool) {
+	if c.facts.Written == nil {
+		return 0, false
+	}
+	return c.znodes.Age(max(c.facts.Written(path), c.znodes.RegisteredAt(id)))
+}
+
+// statePredatesController reports whether tp's state is known to have been written before the controller took over.
+func (c *knownCluster) statePredatesController(tp model.TopicPartition) bool {
+	if c.facts.Written == nil {
+		return false
+	}
+	writtenAt := c.facts.Written(znode.TopicPartitionStatePath(tp)) // 0 if unknown
+	return writtenAt > 0 && writtenAt < c.facts.Written(znode.ControllerPath)
 }
