@@ -15,91 +15,93 @@ import (
 // topic is marked for deletion.
 
 // lastCopyHolders lists the brokers that may hold a last copy, by partition.
-type lastCopyHolders = map[model.TopicPartition][]int32
+type lastCopyHolders map[model.TopicPartition][]int32
 
-// findLastCopies returns the replicas that may still hold records that their leader has lost.
-func (c *knownCluster) findLastCopies() lastCopyHolders {
+// add appends the brokers that aren't listed for tp yet.
+func (h lastCopyHolders) add(tp model.TopicPartition, ids []int32) {
+	if unlisted := model.Without(ids, h[tp]); len(unlisted) > 0 {
+		h[tp] = append(h[tp], unlisted...)
+	}
+}
+
+// findLastCopies returns the replicas that may still hold records that their leader has lost. c.lastCopies
+// caches the result.
+func (c *knownCluster) findLastCopies() map[model.TopicPartition][]int32 {
 	holders := lastCopyHolders{}
 
 	// The brokers' responses show that the leader has lost records.
 	for _, tp := range c.partitionsWithShortenedLog() {
-		originalReplicas := c.view.Assignment(tp).Origin() // those that a reassignment isn't adding
-		c.addPossibleHolders(holders, tp, model.Without(originalReplicas, c.view.Partition(tp).ISR()))
+		beforeReassignment := c.view.Assignment(tp).Origin()
+		outOfSync := model.Without(beforeReassignment, c.view.Partition(tp).ISR())
+		holders.add(tp, c.replicasWithOldLog(tp, outOfSync))
 	}
 
 	// kstate saw the loss happen. Skip the topics that the controller is still going to delete.
 	for _, loss := range c.facts.Losses {
 		if loss.Deletion != state.StillQueued {
-			c.addPossibleHolders(holders, loss.TopicPartition, loss.Holders)
+			holders.add(loss.TopicPartition, c.replicasWithOldLog(loss.TopicPartition, loss.Holders))
 		}
 	}
 
-	// The znodes suggest that an unfinished topic deletion has emptied the leader.
+	// The znodes suggest that an unfinished topic deletion has emptied the leader. Here a broker that
+	// looks healthy counts too, because it may be hanging unnoticed.
 	for _, loss := range c.forgottenDeletions() {
-		c.addHoldersAfterDeletion(holders, loss)
+		tp := loss.TopicPartition
+		holders.add(tp, c.replicasWithOldLog(tp, loss.Holders))
+		holders.add(tp, c.brokersThatMayHang(loss.Holders))
 	}
 
 	// The leader is recovering from an unclean election.
 	for tp, p := range partitionsNotBeingDeleted(c.view) {
 		if p.Leadership != nil && p.Leadership.Recovery == model.Recovering {
-			c.addPossibleHolders(holders, tp, model.Without(p.Assignment.Replicas, p.ISR()))
+			outOfSync := model.Without(p.Assignment.Replicas, p.ISR())
+			holders.add(tp, c.replicasWithOldLog(tp, outOfSync))
 		}
 	}
 
 	// The leader rejects requests for the partition, and other replicas have longer logs.
 	for _, leader := range c.answers().IDs() {
-		c.addHoldersAheadOfLeader(holders, leader)
+		for _, refusal := range c.answers().Brokers[leader].Refusals {
+			tp := refusal.TopicPartition()
+			longer := c.replicasWithLongerLog(tp, leader)
+			if len(longer) > 0 && c.znodes.IsCurrent(refusal.Observed) && !c.justWonCleanElection(tp, leader) {
+				holders[tp] = model.Distinct(append(holders[tp], longer...))
+			}
+		}
 	}
 	return holders
 }
 
-// addPossibleHolders adds the candidates that may still have their old log of tp, unless they are already listed.
-func (c *knownCluster) addPossibleHolders(holders lastCopyHolders, tp model.TopicPartition, candidates []int32) {
-	for _, id := range candidates {
-		if !slices.Contains(holders[tp], id) && c.mayKeepOldLog(tp, id) {
-			holders[tp] = append(holders[tp], id)
+// replicasWithOldLog returns the candidates that may still hold records that tp's leader doesn't have. It omits
+// those that are known to be empty or appear to be following the leader.
+func (c *knownCluster) replicasWithOldLog(tp model.TopicPartition, candidates []int32) (ids []int32) {
+	for _, id := range model.Distinct(candidates) {
+		end, known := c.znodes.LogEnd(id, tp)
+		isEmpty := known && end == 0
+		if !isEmpty && !c.seemsToFollowLeader(tp, id) {
+			ids = append(ids, id)
 		}
 	}
+	return ids
 }
 
-// addHoldersAfterDeletion adds the replicas that may still have the records that an unfinished topic deletion
-// removed from the leader.
-func (c *knownCluster) addHoldersAfterDeletion(holders lastCopyHolders, loss state.Loss) {
-	tp := loss.TopicPartition
-	c.addPossibleHolders(holders, tp, loss.Holders)
-
-	// A broker that looks healthy also counts if nothing shows that it has heard from the current controller.
-	for _, id := range model.Without(loss.Holders, holders[tp]) {
-		if c.znodes.MayHangSinceFailover(id) {
-			holders[tp] = append(holders[tp], id)
-		}
-	}
-}
-
-// addHoldersAheadOfLeader adds the replicas whose logs are longer than leader's, for each partition that leader
-// has been elected for but isn't serving.
-func (c *knownCluster) addHoldersAheadOfLeader(holders lastCopyHolders, leader int32) {
-	for _, refusal := range c.answers().Brokers[leader].Refusals {
-		tp := refusal.TopicPartition()
-		longer := c.replicasWithLongerLog(tp, leader)
-		if len(longer) > 0 && c.znodes.IsCurrent(refusal.Observed) && !c.justWonCleanElection(tp, leader) {
-			holders[tp] = model.Distinct(append(holders[tp], longer...))
-		}
-	}
-}
-
-// mayKeepOldLog reports whether a replica may still hold records that tp's leader doesn't have. It
-// returns false if the replica is known to be empty or appears to be following the leader.
-func (c *knownCluster) mayKeepOldLog(tp model.TopicPartition, id int32) bool {
-	if end, known := c.znodes.LogEnd(id, tp); known && end == 0 {
+// seemsToFollowLeader reports whether nothing is known to keep a replica from fetching from tp's leader.
+func (c *knownCluster) seemsToFollowLeader(tp model.TopicPartition, id int32) bool {
+	if c.view.PartitionState(tp) == model.OfflinePartition || !c.hasReplicaOnline(id, tp) {
 		return false
 	}
+	brokerIsHealthy := c.brokerFault(id) == ""
+	return brokerIsHealthy && c.stallOf(tp, id) == nil
+}
 
-	const includeShuttingDown = false
-	return c.view.PartitionState(tp) == model.OfflinePartition ||
-		!c.view.IsReplicaOnline(id, tp, includeShuttingDown) ||
-		c.brokerFault(id) != "" ||
-		c.stallOf(tp, id) != nil
+// brokersThatMayHang returns the candidates that aren't known to have heard from the current controller.
+func (c *knownCluster) brokersThatMayHang(candidates []int32) (ids []int32) {
+	for _, id := range candidates {
+		if c.znodes.MayHangSinceFailover(id) {
+			ids = append(ids, id)
+		}
+	}
+	return ids
 }
 
 // partitionsWithShortenedLog returns the partitions whose leader restarted with an empty log (an empty
@@ -131,8 +133,8 @@ func (c *knownCluster) justWonCleanElection(tp model.TopicPartition, leader int3
 	endOffset, _ := c.znodes.LogEnd(leader, tp)
 
 	// An unclean election leaves the leader alone in the ISR.
-	wasClean := len(c.view.Partition(tp).ISR()) != 1 || !c.mayAllowUncleanElection(tp.Topic)
-	return endOffset > 0 && wasClean && c.isStateUpdateRecent(tp)
+	mayBeUnclean := len(c.view.Partition(tp).ISR()) == 1 && c.mayAllowUncleanElection(tp.Topic)
+	return endOffset > 0 && !mayBeUnclean && c.isStateUpdateRecent(tp)
 }
 
 // replicasWithLongerLog returns the replicas of tp whose logs are known to be longer than leader's.
@@ -153,6 +155,7 @@ func (c *knownCluster) replicasWithLongerLog(tp model.TopicPartition, leader int
 // findForgottenDeletions returns the losses that the znodes suggest where a topic deletion was begun but not
 // finished, and a new controller has kept the topic. That controller may have elected a replica that had already
 // deleted its log. The result omits the deletions that kstate saw happen, which Facts.Losses describes better.
+// c.forgottenDeletions caches it.
 func (c *knownCluster) findForgottenDeletions() []state.Loss {
 	if c.facts.Snapshot == nil {
 		return nil

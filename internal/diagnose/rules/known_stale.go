@@ -9,27 +9,35 @@ import (
 	"kstate/model/znode"
 )
 
-// This file examines stale brokers. kstate queries each broker for its metadata, and c.znodes holds the
-// result of comparing it with ZooKeeper. A broker is stale if it has missed requests from the controller,
-// which shows in two ways:
+// This file examines stale brokers. kstate queries each broker for its metadata, and compares it with
+// ZooKeeper. A broker is stale if it has missed requests from the controller, which shows in two ways:
 //
 //   - It names the wrong controller (OtherController).
 //   - It reports partitions differently from their state znodes, or not at all (StaleOn).
 //
-// Such a broker may merely be busy, it may be cut off, or the controller may be reaching no broker at all.
+// Such a broker may be cut off, or merely busy. For a controller that reaches no broker at all, see
+// known_unheard_controller.go.
 
-// isStale reports whether a broker has stale metadata.
+// isStale reports whether a broker lacks metadata that it should have received. A broker that only names the
+// wrong controller is excused if the real one isn't sending updates.
 func (c *knownCluster) isStale(id int32) bool {
-	_, namesWrongController := c.znodes.OtherController(id)
-	onlyControllerIsWrong := namesWrongController && c.znodes.StaleOn(id) == nil
-	if !onlyControllerIsWrong {
-		return c.znodes.IsStale(id)
+	if c.reportsOtherController(id) && c.znodes.StaleOn(id) == nil {
+		return c.controllerSendsUpdates()
 	}
+	return c.znodes.IsStale(id)
+}
 
-	// A broker can't be expected to have heard of a controller that isn't working.
-	controllerIsBroken := c.controllerProblem() != ""
-	controllerIsSuspended := c.znodes.Timing().Supervised // kstate is the controller, and is idle or paused
-	return !controllerIsBroken && !controllerIsSuspended
+// reportsOtherController reports whether a broker's metadata names the wrong controller.
+func (c *knownCluster) reportsOtherController(id int32) bool {
+	_, isOther := c.znodes.OtherController(id)
+	return isOther
+}
+
+// controllerSendsUpdates reports whether there is a working controller, other than kstate's own while that
+// is idle or paused.
+func (c *knownCluster) controllerSendsUpdates() bool {
+	isIdleOrPaused := c.znodes.Timing().Supervised
+	return c.controllerProblem() == "" && !isIdleOrPaused
 }
 
 // BusyFor is how long a healthy broker may take to work through the controller's requests.
@@ -42,47 +50,46 @@ func (c *knownCluster) BusyBrokers() []int32 {
 }
 
 // mayBeBusy reports whether a broker with stale metadata may simply be catching up. It returns true
-// only if all the changes that the broker has missed are more recent than BusyFor.
+// only if the broker has had less than BusyFor to learn of each change that it has missed.
 func (c *knownCluster) mayBeBusy(id int32) bool {
-	writtenAt := c.facts.Written // nil if the znodes' modification times are unknown
-	if writtenAt == nil || !c.isStale(id) {
+	if !c.isStale(id) {
 		return false
 	}
 	if slices.Contains(c.facts.LongStale, id) {
-		return false // the dashboard has seen it stay stale for BusyFor
+		return false // the dashboard has seen it stay stale for too long
 	}
 	if c.missedRestartRootCause(id) != "" {
 		return false // the controller has failed to handle its restart
 	}
 
-	// A broker can't have heard of a change before it registered, so count from the later of the two.
-	isRecent := func(path string) bool {
-		age, known := c.znodes.Age(max(writtenAt(path), c.znodes.RegisteredAt(id)))
-		return known && age < BusyFor
-	}
-
-	_, namesWrongController := c.znodes.OtherController(id)
-	if namesWrongController && !isRecent(znode.ControllerPath) {
+	if c.reportsOtherController(id) && !c.isWriteNewToBroker(id, znode.ControllerPath) {
 		return false
 	}
 	for _, stale := range c.znodes.StaleOn(id) {
-		if !isRecent(znode.TopicPartitionStatePath(stale.TopicPartition())) {
+		if !c.isWriteNewToBroker(id, znode.TopicPartitionStatePath(stale.TopicPartition())) {
 			return false
 		}
 	}
 	return true
 }
 
+// isWriteNewToBroker reports whether a broker is known to have had less than BusyFor to learn of the last write
+// to the znode at path.
+func (c *knownCluster) isWriteNewToBroker(id int32, path string) bool {
+	elapsed, known := c.timeToLearnOfWrite(id, path)
+	return known && elapsed < BusyFor
+}
+
 // mayBeAwaitingUpdate reports whether the brokers' version of a partition may differ from its state znode only
-// because they have yet to apply the controller's latest update.
+// because they have yet to apply the controller's latest update. The partition must have a state znode.
 func (c *knownCluster) mayBeAwaitingUpdate(reported *state.ReportedPartition) bool {
 	tp := reported.TopicPartition()
-	inZnode := c.view.Leadership(tp)
+	stored := c.view.Leadership(tp)
 
-	missedNewEpoch := reported.Missing || reported.Epoch < inZnode.LeaderEpoch
-	// The ISR is all that can change within a leader epoch.
-	missedISRChange := reported.Epoch == inZnode.LeaderEpoch && reported.Leader == inZnode.Leader
-	return (missedNewEpoch || missedISRChange) && c.isStateUpdateRecent(tp)
+	isBehind := reported.Missing || reported.Epoch < stored.LeaderEpoch
+	// An ISR change is the one update that leaves both the leader and its epoch as they are.
+	hasSameLeadership := reported.Epoch == stored.LeaderEpoch && reported.Leader == stored.Leader
+	return (isBehind || hasSameLeadership) && c.isStateUpdateRecent(tp)
 }
 
 // isStateUpdateRecent reports whether the controller wrote tp's state less than BusyFor ago, so that
@@ -90,69 +97,12 @@ func (c *knownCluster) mayBeAwaitingUpdate(reported *state.ReportedPartition) bo
 func (c *knownCluster) isStateUpdateRecent(tp model.TopicPartition) bool {
 	leadership := c.view.Leadership(tp)
 	writtenByThisController := leadership != nil && leadership.ControllerEpoch == c.view.Epoch
-	if c.facts.Written == nil || !writtenByThisController || c.controllerProblem() != "" {
+	if !writtenByThisController || c.controllerProblem() != "" {
 		return false
 	}
 
-	age, known := c.znodes.Age(c.facts.Written(znode.TopicPartitionStatePath(tp)))
+	age, known := c.timeSinceZnodeWrite(znode.TopicPartitionStatePath(tp))
 	return known && age < BusyFor
-}
-
-// brokerOfStaleFinding returns the broker whose finding reports the given broker's stale metadata. That
-// is normally the broker itself. But if no broker has heard from the controller, the stale ones share a
-// single finding: the controller's if it is among them, and otherwise the first one's.
-func (c *knownCluster) brokerOfStaleFinding(id int32) int32 {
-	sharing := slices.DeleteFunc(c.brokersIfNoneHearsController(), func(id int32) bool { return !c.isStale(id) })
-	if !slices.Contains(sharing, id) {
-		return id
-	}
-	if controller := c.controllerStatus().ID; slices.Contains(sharing, controller) {
-		return controller
-	}
-	return sharing[0]
-}
-
-// brokersIfNoneHearsController returns the responding brokers if it appears that none of them has heard
-// from the controller. Otherwise it returns nil.
-func (c *knownCluster) brokersIfNoneHearsController() []int32 {
-	var unaware []int32     // the brokers that haven't heard from the controller
-	var misinformed []int32 // those of them that name another controller
-	for _, id := range c.answers().IDs() {
-		_, namesWrongController := c.znodes.OtherController(id)
-		switch {
-		case namesWrongController:
-			unaware = append(unaware, id)
-			misinformed = append(misinformed, id)
-		case c.knowsNoPartition(id):
-			unaware = append(unaware, id) // it has heard nothing since it started, so it names no controller
-		case c.answer(id) != nil && c.answers().HasAnswered(id):
-			return nil // this broker has heard from the controller
-		}
-	}
-
-	// A single misinformed broker may simply be cut off, unless it is the controller itself.
-	if len(misinformed) >= 2 || slices.Contains(misinformed, c.controllerStatus().ID) {
-		return unaware
-	}
-	return nil
-}
-
-// knowsNoPartition reports whether the broker's metadata is missing its partitions, which suggests
-// that it has heard nothing from the controller since it started.
-func (c *knownCluster) knowsNoPartition(id int32) bool {
-	stale := c.znodes.StaleOn(id)
-	if len(stale) == 0 {
-		return false
-	}
-
-	isKnownToBroker := func(p state.ReportedPartition) bool { return !p.Missing }
-	if slices.ContainsFunc(stale, isKnownToBroker) {
-		return false
-	}
-
-	// If kstate queried only a sample of the topics, it can't expect all partitions to be listed.
-	replicaCount := c.view.Hosts(id)
-	return len(stale) >= replicaCount || c.answers().Sampled
 }
 
 // othersCanTakeOver reports whether stopping a broker would hand its work to brokers that hear from
@@ -172,5 +122,6 @@ func (c *knownCluster) othersCanTakeOver(id int32) bool {
 	}
 	delete(isrPeers, id)
 
+	// A peer with outdated metadata can't take over, even if it is excused because of the controller.
 	return len(isrPeers) > 0 && !slices.ContainsFunc(sortedKeys(isrPeers), c.znodes.IsStale)
 }
