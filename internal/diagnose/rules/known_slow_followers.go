@@ -2,114 +2,91 @@ package rules
 
 import (
 	"slices"
-
-	"kstate/internal/cluster/state"
 )
 
-// This file finds the followers that are themselves the likely reason why their replicas stay out of the ISR.
+// This file finds the followers that are themselves the likely reason why their replicas stay out of the ISR,
+// because they are too slow or have stopped fetching.
 //
 // Its input is the stalled replicas: those that made no progress toward the ISR between two queries
-// of the brokers. classifyStall gives each one a kind:
+// of the brokers. Each has one of these kinds:
 //
 //   - FollowerNotFetching: the follower gets too few records, or none, from the leader.
 //   - LogNotReplicating: the follower fetches other partitions from the leader, but not this one.
 //   - ISRNotExpanding: the follower has caught up, but the leader doesn't add it to the ISR.
-//
-// Stalled replicas are normally reported per leader, each group as one replicationStall. Those of a slow
-// follower form a single group instead.
 
-// followerSymptoms sums up the observations of one follower's stalled replicas.
-type followerSymptoms struct {
-	leaders []int32 // the leaders of the stalled partitions, with duplicates
-
-	lacksRecords           bool // it is behind on some stalled partition
-	fetchesOtherPartitions bool // it keeps fetching other partitions from one of the leaders
-	fetchesTooSlowly       bool // one of its logs is growing, but still falling behind
-}
-
-// findSlowFollowers returns the followers that appear too slow to keep up. It maps each one to a
-// single replicationStall that covers all the leaders involved.
-func (c *knownCluster) findSlowFollowers() map[int32]*replicationStall {
-	slow := map[int32]*replicationStall{}
-	for follower, symptoms := range c.symptomsByFollower() {
-		leaders := slices.Compact(slices.Sorted(slices.Values(symptoms.leaders)))
-
-		// A slow follower receives records in bursts, so it can appear to have stopped. If it does so
-		// with several leaders, it counts as slow too.
-		seemsStopped := len(leaders) > 1 && !symptoms.fetchesOtherPartitions
-		if !symptoms.fetchesTooSlowly && !seemsStopped {
-			continue
-		}
-
-		slow[follower] = &replicationStall{
-			kind:             FollowerNotFetching,
-			connectionEnds:   append([]int32{follower}, leaders...),
-			leader:           leaders[0],
-			fetchesTooSlowly: symptoms.fetchesTooSlowly,
-			hasAllRecords:    !symptoms.lacksRecords,
+// diagnoseFaultyFollowers returns a diagnosis for each follower that appears to be too slow or to have stopped.
+func diagnoseFaultyFollowers(replicas []stalledReplica) map[int32]stallDiagnosis {
+	suspectLeaders := leadersKeepingFollowersOut(replicas)
+	byFollower := map[int32][]stalledReplica{}
+	for _, r := range replicas {
+		leaderIsToBlame := r.kind == ISRNotExpanding && suspectLeaders[r.leader]
+		if !leaderIsToBlame {
+			byFollower[r.follower] = append(byFollower[r.follower], r)
 		}
 	}
-	return slow
-}
 
-// symptomsByFollower returns the symptoms of each follower that has stalled replicas.
-func (c *knownCluster) symptomsByFollower() map[int32]followerSymptoms {
-	suspectLeaders := c.findSuspectLeaders()
-	byFollower := map[int32]followerSymptoms{}
-
-	for _, stalled := range c.answers().Symptoms.StalledFollowers {
-		stall := c.classifyStall(stalled)
-		if stall == nil {
-			continue
+	diagnoses := map[int32]stallDiagnosis{}
+	for follower, itsReplicas := range byFollower {
+		if diagnosis, isFaulty := diagnoseFollower(follower, itsReplicas); isFaulty {
+			diagnoses[follower] = diagnosis
 		}
-		if stall.kind == ISRNotExpanding && suspectLeaders[stall.leader] {
-			continue // the leader is to blame, so this says nothing about the follower
-		}
-
-		symptoms := byFollower[stalled.Follower]
-		symptoms.leaders = append(symptoms.leaders, stall.leader)
-		switch stall.kind {
-		case LogNotReplicating:
-			symptoms.lacksRecords = true
-			symptoms.fetchesOtherPartitions = true
-		case FollowerNotFetching:
-			symptoms.lacksRecords = true
-			if c.isLogGrowing(stalled) {
-				symptoms.fetchesTooSlowly = true
-			}
-		}
-		byFollower[stalled.Follower] = symptoms
 	}
-	return byFollower
+	return diagnoses
 }
 
-// findSuspectLeaders returns the leaders that appear to be keeping caught-up followers out of the
+// diagnoseFollower decides from a follower's stalled replicas whether it is at fault. If so, it returns a
+// single diagnosis that covers all their leaders.
+func diagnoseFollower(follower int32, replicas []stalledReplica) (diagnosis stallDiagnosis, isFaulty bool) {
+	var leaders []int32
+	countByKind := map[Kind]int{}
+	for _, r := range replicas {
+		leaders = append(leaders, r.leader)
+		countByKind[r.kind]++
+	}
+	slices.Sort(leaders)
+	leaders = slices.Compact(leaders)
+
+	fetchesTooSlowly := slices.ContainsFunc(replicas, stalledReplica.isFetchedTooSlowly)
+	fetchesOtherPartitions := countByKind[LogNotReplicating] > 0
+	seemsStopped := len(leaders) > 1 && !fetchesOtherPartitions
+	if !fetchesTooSlowly && !seemsStopped {
+		return stallDiagnosis{}, false
+	}
+
+	// Both faults get the same kind, because a slow follower receives records in bursts and can appear to
+	// have stopped.
+	return stallDiagnosis{
+		kind:             FollowerNotFetching,
+		leader:           leaders[0],
+		connectionEnds:   append([]int32{follower}, leaders...),
+		fetchesTooSlowly: fetchesTooSlowly,
+		hasAllRecords:    countByKind[ISRNotExpanding] == len(replicas),
+	}, true
+}
+
+// isFetchedTooSlowly reports whether the replica's log is growing, but not enough to gain on the leader.
+func (r stalledReplica) isFetchedTooSlowly() bool {
+	return r.kind == FollowerNotFetching && r.logIsGrowing
+}
+
+// leadersKeepingFollowersOut returns the leaders that appear to be keeping caught-up followers out of the
 // ISR. A leader qualifies if it has several such followers, or one that is known to be fetching. A
 // single matching offset proves nothing, because a follower of an idle partition looks caught up
 // even if it has stopped fetching.
-func (c *knownCluster) findSuspectLeaders() map[int32]bool {
+func leadersKeepingFollowersOut(replicas []stalledReplica) map[int32]bool {
 	suspects := map[int32]bool{}
-	lastKeptOut := map[int32]int32{} // by leader, the last follower that it was seen to keep out
+	followersKeptOut := map[int32][]int32{} // by leader
 
-	for _, stalled := range c.answers().Symptoms.StalledFollowers {
-		stall := c.classifyStall(stalled)
-		if stall == nil || stall.kind != ISRNotExpanding {
+	for _, r := range replicas {
+		if r.kind != ISRNotExpanding {
 			continue
 		}
-
-		last, found := lastKeptOut[stall.leader]
-		keepsSeveralOut := found && last != stalled.Follower
-		followerIsFetching := c.isLogGrowing(stalled)
-		if keepsSeveralOut || followerIsFetching {
-			suspects[stall.leader] = true
+		if !slices.Contains(followersKeptOut[r.leader], r.follower) {
+			followersKeptOut[r.leader] = append(followersKeptOut[r.leader], r.follower)
 		}
-		lastKeptOut[stall.leader] = stalled.Follower
+		if len(followersKeptOut[r.leader]) > 1 || r.logIsGrowing {
+			suspects[r.leader] = true
+		}
 	}
 	return suspects
-}
-
-// isLogGrowing reports whether the stalled replica's log grew between the two queries.
-func (c *knownCluster) isLogGrowing(stalled state.StalledFollower) bool {
-	log, _ := c.answers().Log(stalled.Follower, stalled.TopicPartition())
-	return log.Growth > 0
 }

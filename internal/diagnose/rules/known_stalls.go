@@ -4,51 +4,52 @@ import (
 	"fmt"
 	"slices"
 
-	"kstate/internal/cluster/state"
-	"kstate/internal/util/text"
 	"kstate/model"
 )
 
 // This file decides who is to blame when followers stay out of the ISR for no evident reason.
 //
-// kstate measures the logs of out-of-sync followers twice, and records a state.StalledFollower for
-// each replica that makes no progress toward the ISR. One bad connection can stall thousands of
-// replicas, so findStalls groups them by their likely cause. Each group is called a stall and becomes
-// one finding, of one of these kinds:
+// One bad connection can stall thousands of replicas, so findStalls groups them by their likely cause. Each group
+// is called a stall and becomes one finding, of one of these kinds:
 //
 //   - FollowerNotFetching: the follower gets too few records, or none, from a leader.
 //   - LogNotReplicating: the follower fetches some of a leader's partitions, but not these.
 //   - ISRNotExpanding: the follower has caught up, but the leader doesn't add it to the ISR.
 //
 // A follower that is slow, or that seems to get nothing from several leaders, is itself the likely
-// cause. Its replicas then form a single FollowerNotFetching group; see findSlowFollowers.
+// cause. Its replicas then form a single FollowerNotFetching group; see diagnoseFaultyFollowers.
 
 // A replicationStall is a group of replicas that are staying out of sync for the same reason.
 type replicationStall struct {
-	kind Kind // FollowerNotFetching, LogNotReplicating or ISRNotExpanding
+	stallDiagnosis
+	followers  []int32
+	partitions []model.TopicPartition
+}
 
-	// connectionEnds lists the brokers at the ends of the suspect connection, starting with the one that opens it:
+// A stallDiagnosis is the likely reason why a replica is stalled.
+type stallDiagnosis struct {
+	kind   Kind  // FollowerNotFetching, LogNotReplicating or ISRNotExpanding
+	leader int32 // the first leader, if there are several
+
+	// connectionEnds becomes the finding's list of brokers. It has the ends of the suspect connection, starting
+	// with the one that opens it:
 	//
 	//	FollowerNotFetching: the follower, then one or more leaders
 	//	LogNotReplicating:   the follower, then the leader
 	//	ISRNotExpanding:     the leader, then the controller if that is another broker and gets the ISR updates
 	connectionEnds []int32
 
-	leader     int32 // the first leader, if there are several
-	followers  []int32
-	partitions []model.TopicPartition
-
-	// Only findSlowFollowers sets these, and never both.
+	// These refine FollowerNotFetching if the follower itself is to blame. At most one is set.
 	fetchesTooSlowly bool // one of the follower's logs is growing, so it hasn't stopped fetching
 	hasAllRecords    bool // the follower has all records, so leaders that can't update an ISR would look the same
 }
 
 // leaders returns the leaders of the stalled partitions.
-func (s *replicationStall) leaders() []int32 {
-	if s.kind == FollowerNotFetching {
-		return s.connectionEnds[1:]
+func (d *stallDiagnosis) leaders() []int32 {
+	if d.kind == FollowerNotFetching {
+		return d.connectionEnds[1:]
 	}
-	return []int32{s.leader}
+	return []int32{d.leader}
 }
 
 // rootCauseID returns the ID by which other findings name s as their root cause, or "" if s is nil.
@@ -70,122 +71,64 @@ func stallCauseID(kind Kind, ends []int32) string {
 	return fmt.Sprintf("%s:%d:%d", kind, leader, follower)
 }
 
-// replicationStalls holds a cluster's stalls and two indexes of them.
+// replicationStalls lists a cluster's stalls and indexes them in two ways.
 type replicationStalls struct {
 	list      []*replicationStall
 	byCauseID map[string]*replicationStall
 	byReplica map[model.Replica]*replicationStall
 }
 
-// findStalls groups the stalled replicas by their likely cause.
+// findStalls groups the stalled replicas by their likely cause. c.stalls caches the result.
 func (c *knownCluster) findStalls() replicationStalls {
-	stalls := replicationStalls{
+	index := replicationStalls{
 		byCauseID: map[string]*replicationStall{},
 		byReplica: map[model.Replica]*replicationStall{},
 	}
-	slowFollowers := c.findSlowFollowers()
+	replicas := c.findStalledReplicas()
+	faultyFollowers := diagnoseFaultyFollowers(replicas)
 
-	for _, stalled := range c.answers().Symptoms.StalledFollowers {
-		stall := c.classifyStall(stalled)
+	for _, r := range replicas {
+		diagnosis := c.diagnoseReplica(r, faultyFollowers)
+		causeID := stallCauseID(diagnosis.kind, diagnosis.connectionEnds)
+		stall := index.byCauseID[causeID]
 		if stall == nil {
-			continue
+			stall = &replicationStall{stallDiagnosis: diagnosis}
+			index.list = append(index.list, stall)
+			index.byCauseID[causeID] = stall
 		}
 
-		// A slow follower takes the blame, except where a leader is suspected of keeping it out
-		// of the ISR. findSlowFollowers leaves such a leader out of the follower's stall.
-		if slow := slowFollowers[stalled.Follower]; slow != nil {
-			leaderIsToBlame := stall.kind == ISRNotExpanding && !slices.Contains(slow.leaders(), stall.leader)
-			if !leaderIsToBlame {
-				stall = slow
-			}
-		}
-		stalls.add(model.Replica{TopicPartition: stalled.TopicPartition(), Broker: stalled.Follower}, stall)
+		stall.followers = model.Distinct(append(stall.followers, r.follower))
+		stall.partitions = append(stall.partitions, r.tp)
+		index.byReplica[model.Replica{TopicPartition: r.tp, Broker: r.follower}] = stall
 	}
 
-	for _, stall := range stalls.list {
+	for _, stall := range index.list {
 		slices.SortFunc(stall.partitions, model.TopicPartition.Compare)
 		stall.partitions = slices.Compact(stall.partitions)
 	}
-	return stalls
+	return index
 }
 
-// add records that a replica is affected by the given stall. If an earlier stall has the same
-// cause, the replica joins that one instead.
-func (s *replicationStalls) add(replica model.Replica, stall *replicationStall) {
-	causeID := stall.rootCauseID()
-	if earlier := s.byCauseID[causeID]; earlier != nil {
-		stall = earlier
-	} else {
-		s.byCauseID[causeID] = stall
-		s.list = append(s.list, stall)
+// diagnoseReplica blames r's follower if that is known to be faulty in fetching from r's leader.
+// Otherwise it blames the connection that r depends on.
+func (c *knownCluster) diagnoseReplica(r stalledReplica, faultyFollowers map[int32]stallDiagnosis) stallDiagnosis {
+	if d, isFaulty := faultyFollowers[r.follower]; isFaulty && slices.Contains(d.leaders(), r.leader) {
+		return d
 	}
-
-	stall.followers = model.Distinct(append(stall.followers, replica.Broker))
-	stall.partitions = append(stall.partitions, replica.TopicPartition)
-	s.byReplica[replica] = stall
+	if r.kind == ISRNotExpanding {
+		return stallDiagnosis{kind: r.kind, leader: r.leader, connectionEnds: c.isrUpdateConnection(r.leader)}
+	}
+	return stallDiagnosis{kind: r.kind, leader: r.leader, connectionEnds: []int32{r.follower, r.leader}}
 }
 
-// classifyStall returns a new stall that accounts for a follower's lack of progress, without any
-// followers or partitions yet. It returns nil if the observation is out of date or something else
-// may explain it.
-func (c *knownCluster) classifyStall(stalled state.StalledFollower) *replicationStall {
-	tp := stalled.TopicPartition()
-	follower := stalled.Follower
-	if !c.znodes.IsCurrent(stalled.Observed) || c.znodes.IsDisputed(tp) {
-		return nil // the partition has changed since, or all brokers disagree with its state znode
-	}
-	p := c.view.Partition(tp)
-	if c.mayLagForOtherReason(tp, p, follower) {
-		return nil
-	}
-
-	leader := p.Leader()
-	switch stalled.Kind {
-	case state.CaughtUp:
-		return c.isrUpdateStall(leader)
-	case state.FetchesOthers:
-		return &replicationStall{kind: LogNotReplicating, connectionEnds: []int32{follower, leader}, leader: leader}
-	default:
-		return &replicationStall{kind: FollowerNotFetching, connectionEnds: []int32{follower, leader}, leader: leader}
-	}
-}
-
-// isrUpdateStall returns a new stall for a leader that doesn't add a caught-up follower to the ISR. It
-// returns nil if the controller may be the reason.
-func (c *knownCluster) isrUpdateStall(leader int32) *replicationStall {
-	if c.controllerMayDelayISRUpdates() {
-		return nil
-	}
-
-	ends := []int32{leader}
+// isrUpdateConnection returns the leader, followed by the controller if the leader has to connect to it to
+// change an ISR. With older protocols, the leader writes to ZooKeeper instead.
+func (c *knownCluster) isrUpdateConnection(leader int32) []int32 {
 	controller := c.controllerStatus().ID
 	if leader != controller && c.view.IsLive(controller) && c.protocol().AlterPartition() {
-		ends = append(ends, controller)
+		return []int32{leader, controller}
 	}
-	return &replicationStall{kind: ISRNotExpanding, connectionEnds: ends, leader: leader}
-}
-
-// mayLagForOtherReason reports whether the follower's lag has a known cause, or may have one that
-// kstate lacks the information to rule out.
-func (c *knownCluster) mayLagForOtherReason(tp model.TopicPartition, p *model.Partition, follower int32) bool {
-	leader := p.Leader()
-	if c.obstacleOf(tp, p, follower).kind != "" {
-		return true // for example a faulty broker, a failed disk or a throttle
-	}
-	if c.answer(follower) == nil || c.answer(leader) == nil {
-		return true // one of them wasn't queried, or has stopped or restarted since
-	}
-	return c.brokerFault(leader) != "" || c.awaitsFirstLeaderAndIsr(follower, tp) || c.mayHaveUnseenThrottle(tp.Topic)
-}
-
-// controllerMayDelayISRUpdates reports whether the controller is in trouble, or is busy with work
-// behind which a leader's request would have to wait.
-func (c *knownCluster) controllerMayDelayISRUpdates() bool {
-	if c.controllerProblem() != "" || c.brokerFault(c.controllerStatus().ID) != "" {
-		return true
-	}
-	occupiesController := func(task state.Task) bool { return !task.AwaitsBrokers }
-	return slices.ContainsFunc(c.tasksWithStatus(state.InProgress), occupiesController)
+	return []int32{leader}
 }
 
 // stallOf returns the replication stall that affects one of the given followers on tp, checking
@@ -207,59 +150,4 @@ func (c *knownCluster) firstStall(follower int32) *replicationStall {
 		}
 	}
 	return nil
-}
-
-// describeStall returns the headline of a stall's finding, and the details that follow it. For example:
-//
-//	headline: broker 3 is fetching too slowly from broker 1
-//	details:  it is falling further behind on orders-0
-func (c *knownCluster) describeStall(stall *replicationStall) (headline, details string) {
-	followers := model.NameBrokers(stall.followers)
-	leaders := model.NameBrokers(stall.leaders())
-	partitions := NamePartitions(stall.partitions)
-
-	switch {
-	case stall.hasAllRecords:
-		headline = fmt.Sprintf("%s is not rejoining the ISRs led by %s", followers, leaders)
-		details = fmt.Sprintf("it has caught up on %s, so either it has stopped fetching or those leaders cannot reach %s",
-			partitions, c.isrUpdateRecipient())
-
-	case stall.fetchesTooSlowly:
-		headline = fmt.Sprintf("%s is fetching too slowly from %s", followers, leaders)
-		details = "it is falling further behind on " + partitions
-
-	case stall.kind == FollowerNotFetching:
-		headline = fmt.Sprintf("%s is fetching from %s too slowly or not at all", followers, leaders)
-		details = "it is making no progress on " + partitions
-
-	case stall.kind == LogNotReplicating:
-		headline = fmt.Sprintf("%s is replicating %s too slowly or not at all", followers, partitions)
-		details = fmt.Sprintf("it is fetching other partitions from broker %d", stall.leader)
-
-	default: // ISRNotExpanding
-		headline = fmt.Sprintf("broker %d is not adding %s to the ISR", stall.leader, followers)
-		details = c.describeMissingISRUpdate(stall)
-	}
-	return headline, details
-}
-
-// describeMissingISRUpdate returns the details for a stall of the kind ISRNotExpanding.
-func (c *knownCluster) describeMissingISRUpdate(stall *replicationStall) string {
-	const caveat = "with no writes, a follower that isn't fetching would look the same"
-	observation := text.Pluralf(len(stall.followers), "%s has caught up on %s", "%s have caught up on %s",
-		model.NameBrokers(stall.followers), NamePartitions(stall.partitions))
-
-	if stall.leader == c.controllerStatus().ID {
-		return fmt.Sprintf("%s; %s", observation, caveat)
-	}
-	return fmt.Sprintf("%s, so the leader may be cut off from %s; %s", observation, c.isrUpdateRecipient(), caveat)
-}
-
-// isrUpdateRecipient describes where leaders send ISR updates, which is either the controller or ZooKeeper,
-// depending on the inter-broker protocol. Kafka: AlterPartitionManager.
-func (c *knownCluster) isrUpdateRecipient() string {
-	if c.protocol().AlterPartition() {
-		return fmt.Sprintf("the controller (broker %d)", c.controllerStatus().ID)
-	}
-	return "ZooKeeper"
 }
