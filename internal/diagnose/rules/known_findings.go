@@ -9,16 +9,38 @@ import (
 	"kstate/model/finding"
 )
 
-// This file has the methods that return a cluster's findings. Each runs some or all of the rules in the
-// table named all, which has one Rule for each kind of finding. A checkPass collects what their checks report.
+// This file has the methods that return a cluster's findings. They differ in what they check:
+//
+//   - Findings and FindingsExcept check everything.
+//   - FindingsAbout checks what can concern one subject.
+//   - ClusterFindings leaves out the checks of topics and partitions.
+//   - FindingsOf runs chosen rules, even if the facts that they need are unknown.
+//
+// The last two return raw findings in the order in which they were reported. The others pass them through
+// checkPass.result, which accounts for the controller's pending work and puts the most severe first.
 
-// Findings returns the cluster's problems and informational findings, most severe first.
-func (c *knownCluster) Findings() []finding.Finding { return c.FindingsExcept(nil, ByReplica, nil) }
+// Findings returns the cluster's problems and informational findings.
+func (c *knownCluster) Findings() []finding.Finding {
+	var noCache TopicHealthCache
+	var noProgress *progress.Task
+	return c.FindingsExcept(noCache, ByReplica, noProgress)
+}
 
-// FindingsExcept is like Findings, but skips the topics that map to true in healthy. For each topic that it
-// checks, it records in healthy whether the topic had no findings. It reports its progress to task as a
-// count of partitions. Both healthy and task may be nil.
-func (c *knownCluster) FindingsExcept(healthy map[string]bool, detail Detail, task *progress.Task) []finding.Finding {
+// A TopicHealthCache remembers whether each topic had no findings when it was last checked. Its owner must
+// remove the topics that may have changed since. A nil cache remembers nothing.
+type TopicHealthCache map[string]bool
+
+func (h TopicHealthCache) isHealthy(topic string) bool { return h[topic] }
+
+func (h TopicHealthCache) remember(topic string, isHealthy bool) {
+	if h != nil {
+		h[topic] = isHealthy
+	}
+}
+
+// FindingsExcept is like Findings, but skips the topics that the cache knows to be healthy. It reports its
+// progress as a count of partitions to task, which may be nil.
+func (c *knownCluster) FindingsExcept(cache TopicHealthCache, detail Detail, task *progress.Task) []finding.Finding {
 	task.Set(0, c.view.PartitionCount())
 	pass := c.passWithClusterFindings()
 	if detail == ByBroker {
@@ -27,14 +49,12 @@ func (c *knownCluster) FindingsExcept(healthy map[string]bool, detail Detail, ta
 	}
 	pass.findings = slices.Grow(pass.findings, c.estimateFindingCount(detail))
 
-	checks := c.applicableTopicChecks()
+	checks := selectTopicChecks(c.applies)
 	for t := range c.view.Topics() {
-		if !healthy[t.Name] {
+		if !cache.isHealthy(t.Name) {
 			countBefore := len(pass.findings)
 			pass.checkTopic(t, checks)
-			if healthy != nil {
-				healthy[t.Name] = len(pass.findings) == countBefore
-			}
+			cache.remember(t.Name, len(pass.findings) == countBefore)
 		}
 		task.Add(t.PartitionCount())
 	}
@@ -57,7 +77,8 @@ func brokersReportedDown(findings []finding.Finding) map[int32]bool {
 	return down
 }
 
-// estimateFindingCount estimates the number of findings so that a long list can be allocated up front.
+// estimateFindingCount estimates the number of findings. An outage can cause several for each partition, and
+// growing so long a list step by step is slow.
 func (c *knownCluster) estimateFindingCount(detail Detail) int {
 	count := c.view.PreferredReplicaImbalanceCount
 	if detail == ByReplica {
@@ -74,7 +95,7 @@ func (c *knownCluster) estimateFindingCount(detail Detail) int {
 		}
 	}
 
-	roomForRarerKinds := count / 32
+	roomForRarerKinds := count / 32 // about 3%
 	return count + roomForRarerKinds
 }
 
@@ -87,22 +108,20 @@ func (c *knownCluster) FindingsAbout(subject model.Subject) []finding.Finding {
 
 	pass := c.passWithClusterFindings()
 	if t := c.view.Topic(subject.Topic); subject.Topic != "" && t != nil && t.Known {
-		pass.checkTopic(t, c.applicableTopicChecks())
+		pass.checkTopic(t, selectTopicChecks(c.applies))
 	}
 	return About(pass.result(), subject)
 }
 
-// ClusterFindings returns the findings from the cluster-wide checks, without running the per-topic
-// ones. The caller must not modify the result.
+// ClusterFindings returns the cached findings of the cluster-wide checks. The caller must not modify them.
 func (c *knownCluster) ClusterFindings() []finding.Finding { return c.clusterFindings() }
 
-// FindingsOf runs only the rules of the given kinds, in order, and returns their findings. It runs a rule
-// even if the facts that it needs are unknown for the cluster. So the findings may be false if the cluster is
-// only partly readable, or KRaft has taken it over.
+// FindingsOf runs the rules of the given kinds, in order, whether or not they apply. So the findings may be
+// false if the cluster is only partly readable, or KRaft has taken it over.
 func (c *knownCluster) FindingsOf(kinds ...Kind) []finding.Finding {
 	pass := &checkPass{knownCluster: c}
 	for _, kind := range kinds {
-		pass.runWholeRule(slices.IndexFunc(all, func(rule Rule) bool { return rule.Kind == kind }))
+		pass.runWholeRule(byKind[kind])
 	}
 	return pass.findings
 }
@@ -115,30 +134,10 @@ func (c *knownCluster) firstFindingOf(kinds ...Kind) *finding.Finding {
 // findingsIgnoringDeletion returns the findings that a partition would have if its topic weren't being deleted.
 func (c *knownCluster) findingsIgnoringDeletion(tp model.TopicPartition, p *model.Partition) []finding.Finding {
 	pass := &checkPass{knownCluster: c, includeDeleting: true}
-	for _, i := range c.applicableTopicChecks().ofPartition {
-		pass.ruleIndex = i
-		all[i].CheckPartition(pass, tp, p)
-	}
-	return pass.result()
-}
-
-// HasResolved reports whether f, which was found in an earlier state of the cluster, has been fixed in this
-// one. Unless f's rule has a test of its own, that means that the finding no longer occurs.
-func (c *knownCluster) HasResolved(f *finding.Finding) bool {
-	rule := Of(f)
-	if rule.IsFixed != nil {
-		return rule.IsFixed(c, f)
-	}
-
-	// Run the rule only once, however many of its findings the caller asks about.
-	keyOf := func(f *finding.Finding) string { return findingSubjectName(f) + " " + f.Path }
-	occurs := c.findingKeys[rule.Kind]
-	if occurs == nil {
-		occurs = map[string]bool{}
-		c.findingKeys[rule.Kind] = occurs
-		for _, current := range c.FindingsOf(rule.Kind) {
-			occurs[keyOf(&current)] = true
+	for rule := range pass.eachRuleInTurn() {
+		if rule.CheckPartition != nil && c.applies(rule) {
+			rule.CheckPartition(pass, tp, p)
 		}
 	}
-	return !occurs[keyOf(f)]
+	return pass.result()
 }

@@ -73,8 +73,8 @@ func (c *knownCluster) mayBeBusy(id int32) bool {
 	return true
 }
 
-// isWriteNewToBroker reports whether a broker is known to have had less than BusyFor to learn of the last write
-// to the znode at path.
+// isWriteNewToBroker reports whether a broker is known to have had less than BusyFor to learn of
+// the last write to the znode at path.
 func (c *knownCluster) isWriteNewToBroker(id int32, path string) bool {
 	elapsed, known := c.timeToLearnOfWrite(id, path)
 	return known && elapsed < BusyFor

@@ -8,14 +8,15 @@ import (
 )
 
 // Two plans or remedies are the same if their keys are equal. A key is based on commands and broker
-// IDs where possible, so that rewording a step doesn't change which remedy is shown. It has one line
-// for the condition and one for each action, so sequences of actions can be compared as substrings:
+// IDs where possible, so that rewording a step doesn't change which remedy is shown. It is a string, so that it
+// can index a map. Its first line has the condition, and each further line has one action:
 //
 //	"if the disk has failed"
 //	stop [2] ""
 //	other "replace its disk"
 //
-// If a plan's sentence puts the condition last, so does its key, whose first line is then empty:
+// A plan of one action may be worded with its condition last. The condition then counts as part of that action,
+// and the first line is empty:
 //
 //	start [2] "" "if it still has its data"
 
@@ -26,28 +27,32 @@ const keySeparator = "\n"
 // printing a znode before an edit, because the other actions imply them.
 func (p Plan) Key() finding.RemedyKey {
 	var key strings.Builder
-	if !p.endsInCondition() {
+	actionSuffix := ""
+	if p.endsInCondition() {
+		actionSuffix = fmt.Sprintf(" %q", p.trailingCondition)
+	} else {
 		fmt.Fprintf(&key, "%q", p.condition)
 	}
 	key.WriteString(keySeparator)
 
 	for i := range p.actions {
-		a := &p.actions[i]
-		if a.preparatory {
-			continue
+		if a := &p.actions[i]; !a.preparatory {
+			key.WriteString(a.key())
+			key.WriteString(actionSuffix)
+			key.WriteString(keySeparator)
 		}
-		key.WriteString(a.key())
-		if p.endsInCondition() {
-			fmt.Fprintf(&key, " %q", p.trailingCondition)
-		}
-		key.WriteString(keySeparator)
 	}
 	return finding.RemedyKey(key.String())
 }
 
-// key returns the action's line in the key of a plan. If a command or a list of brokers identifies
-// the action, the line has only the part of the description that they don't imply (a.qualifier).
-// Otherwise, as for a step that the operator must perform or complete by hand, it has all of it.
+// splitRemedyKey returns the first line of a key, and the lines of its actions, each with its keySeparator.
+func splitRemedyKey(key finding.RemedyKey) (condition, actionLines string) {
+	condition, actionLines, _ = strings.Cut(string(key), keySeparator)
+	return condition, actionLines
+}
+
+// key returns the action's line in the key of a plan. It prefers the command or the brokers to the description.
+// The qualifier, such as " if it is still running", tells apart actions that agree in those.
 func (a *action) key() string {
 	switch {
 	case a.isIdentifiedByCommand():
@@ -76,12 +81,19 @@ func (a *action) isIdentifiedByBrokers() bool {
 // extendsRemedy reports whether r has the same condition as base and begins with all of its actions.
 // It returns false if either is a text-only remedy, which has no key.
 func extendsRemedy(r, base *finding.Remedy) bool {
-	return r.Key != "" && base.Key != "" && strings.HasPrefix(string(r.Key), string(base.Key))
+	if r.Key == "" || base.Key == "" {
+		return false
+	}
+	condition, actions := splitRemedyKey(r.Key)
+	baseCondition, baseActions := splitRemedyKey(base.Key)
+	return condition == baseCondition && strings.HasPrefix(actions, baseActions)
 }
 
-// hasActionsOf reports whether r contains all the actions of part, in one unbroken sequence. It
-// ignores the first line of each key, which is the condition.
+// hasActionsOf reports whether r contains all the actions of part, in one unbroken sequence. It ignores
+// the first lines of their keys. part must not be a text-only remedy.
 func hasActionsOf(r, part *finding.Remedy) bool {
-	_, actions, _ := strings.Cut(string(part.Key), keySeparator)
-	return strings.Contains(string(r.Key), keySeparator+actions)
+	_, partActions := splitRemedyKey(part.Key)
+
+	// The leading separator makes the match start at the beginning of a line.
+	return strings.Contains(string(r.Key), keySeparator+partActions)
 }

@@ -1,7 +1,6 @@
 package rules
 
 import (
-	"slices"
 	"strings"
 
 	"kstate/internal/util/shell"
@@ -9,7 +8,8 @@ import (
 	"kstate/model/finding"
 )
 
-// This file converts a Plan into the finding.Remedy that kstate prints and the dashboard offers.
+// This file converts a Plan into the finding.Remedy that kstate prints and the dashboard offers. Each
+// action of the plan becomes one step of the remedy, a finding.Action.
 
 // Remedy converts the plan into a finding.Remedy whose commands have the connection options in
 // target. Fields that depend on a simulation are left unset.
@@ -17,14 +17,16 @@ func (p Plan) Remedy(target Target) finding.Remedy {
 	sentence := p.Sentence()
 	var steps []finding.Action
 	for i := range p.actions {
-		steps = append(steps, p.actions[i].step(target))
+		description := p.actions[i].description
+		if p.endsInCondition() {
+			description = sentence // the only step includes the condition
+		}
+		steps = append(steps, p.actions[i].toStep(description, target))
 	}
 
-	// A condition that goes last is shown as part of the plan's only step.
-	leadingCondition := p.condition
-	if p.endsInCondition() {
-		leadingCondition = ""
-		steps[0].Do = sentence
+	var mainCommand shell.Args
+	if i, found := p.mainKstateAction(); found {
+		mainCommand = steps[i].Command
 	}
 
 	return finding.Remedy{
@@ -32,42 +34,43 @@ func (p Plan) Remedy(target Target) finding.Remedy {
 		Kind: p.Kind(),
 
 		Do:   sentence,
-		If:   leadingCondition,
-		When: p.conditionFacts, // the condition in machine-readable form
+		If:   p.leadingCondition(),
+		When: p.conditionFacts,
 
 		Order:             steps,
-		Command:           p.mainCommand(steps),
+		Command:           mainCommand,
 		DashboardCommands: p.dashboardCommands(),
 
 		Harm:        p.harm,
 		SideEffects: p.sideEffects,
 		Caveat:      p.caveats,
-		Retreat:     p.ranksLower,        // ranks it after other remedies that do the same harm
-		Implied:     p.coveredByPrevious, // omits it from text output
+		Retreat:     p.ranksLower,
+		Implied:     p.coveredByPrevious,
 	}
 }
 
-// mainCommand returns the command of the first action that does more than prepare for another or
-// read log files. It returns nil unless that is a kstate command. steps[i] must be made from p.actions[i].
-func (p Plan) mainCommand(steps []finding.Action) shell.Args {
-	i := slices.IndexFunc(p.actions, func(a action) bool { return !a.preparatory && !a.readsLogs })
-	if i < 0 || p.actions[i].command.program != kstateProgram {
-		return nil
+// mainKstateAction returns the index of the first action that does more than prepare for another or
+// read log files, provided that it runs a kstate command.
+func (p Plan) mainKstateAction() (index int, found bool) {
+	for i := range p.actions {
+		if a := &p.actions[i]; !a.preparatory && !a.readsLogs {
+			return i, a.command.program == kstateProgram
+		}
 	}
-	return steps[i].Command
+	return 0, false
 }
 
 // Sentence describes the plan in one sentence, leaving out its preparatory actions:
 //
 //	if the disk has failed, stop broker 2, then replace its disk, then start broker 2
 func (p Plan) Sentence() string {
-	var steps []string
+	var descriptions []string
 	for i := range p.actions {
 		if a := &p.actions[i]; !a.preparatory {
-			steps = append(steps, a.description)
+			descriptions = append(descriptions, a.description)
 		}
 	}
-	instructions := strings.Join(steps, ", then ")
+	instructions := strings.Join(descriptions, ", then ")
 
 	switch {
 	case p.endsInCondition():
@@ -82,6 +85,14 @@ func (p Plan) Sentence() string {
 // 2 if it still has its data".
 func (p Plan) endsInCondition() bool { return p.trailingCondition != "" && len(p.actions) == 1 }
 
+// leadingCondition returns the condition with which the plan's sentence begins, or "" if there is none.
+func (p Plan) leadingCondition() string {
+	if p.endsInCondition() {
+		return ""
+	}
+	return p.condition
+}
+
 // dashboardCommands returns the dashboard commands that carry out the plan, or nil if the dashboard
 // can't do all of it.
 func (p Plan) dashboardCommands() (list []command.Command) {
@@ -95,38 +106,43 @@ func (p Plan) dashboardCommands() (list []command.Command) {
 	return list
 }
 
-// step converts the action into a finding.Action whose command has the connection options in target.
-func (a *action) step(target Target) finding.Action {
-	verb := a.verb
-	operands := a.operands(target)
-	if a.verb == finding.ActionRun {
-		if argv, complete := a.command.argv(target); complete {
-			operands = &finding.Operands{Argv: argv}
-		} else {
-			verb = finding.ActionOther // the operator has to fill in a value, so it is a manual step
-		}
-	}
-
+// toStep converts the action into a step with the given description. Its command has the connection options in target.
+func (a *action) toStep(description string, target Target) finding.Action {
+	verb, operands := a.verbAndOperands(target)
 	return finding.Action{
-		Do:       a.description,
+		Do:       description,
 		Kind:     verb,
+		Operands: operands,
 		Command:  a.command.shellArgs(target),
 		Abandons: a.kind == AbandonRequest,
-		Operands: operands,
 	}
 }
 
-// operands returns the series of steps that the action summarizes, or else the brokers that it acts
+// verbAndOperands returns what a program must know to carry out the action.
+func (a *action) verbAndOperands(target Target) (finding.ActionKind, *finding.Operands) {
+	if a.verb != finding.ActionRun {
+		return a.verb, a.seriesOrBrokers(target)
+	}
+	if argv, isComplete := a.command.argv(target); isComplete {
+		return finding.ActionRun, &finding.Operands{Argv: argv}
+	}
+
+	// The operator has to fill in a value, so it is a manual step.
+	return finding.ActionOther, a.seriesOrBrokers(target)
+}
+
+// seriesOrBrokers returns the series of steps that the action summarizes, or else the brokers that it acts
 // on. It returns nil if there are neither.
-func (a *action) operands(target Target) *finding.Operands {
+func (a *action) seriesOrBrokers(target Target) *finding.Operands {
 	switch {
 	case a.substeps != nil:
-		var steps []finding.Action
+		var series []finding.Action
 		for i := range a.substeps {
-			step := a.substeps[i].step(target)
-			steps = append(steps, step.Steps()...) // Steps flattens a nested series
+			part := &a.substeps[i]
+			flattened := part.toStep(part.description, target).Steps() // a part may be a series itself
+			series = append(series, flattened...)
 		}
-		return &finding.Operands{Series: steps}
+		return &finding.Operands{Series: series}
 	case a.brokers != nil:
 		return &finding.Operands{Brokers: a.brokers}
 	}
