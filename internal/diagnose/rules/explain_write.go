@@ -27,46 +27,58 @@ func WriteText(w io.Writer, e *finding.Explanation, limit int) error {
 	p := term.NewPrinter(w)
 	shortenEvidence := p.OnTerminal() && limit > 0
 
-	lines := e.Lines(limit)
-	for len(lines) > 0 {
-		tableRows := countLeadingLines(lines, isTableRow)
-		evidenceLines := countLeadingLines(lines[1:], isEvidenceLine)
-
+	for _, run := range splitIntoLineRuns(e.Lines(limit)) {
 		// It isn't worth hiding a single line, because the note about it would take its place.
-		startsLongEvidence := lines[0].Kind == finding.HeadingLine && evidenceLines > maxEvidenceLines+1
+		isLongEvidence := isEvidenceLine(&run[0]) && len(run) > maxEvidenceLines+1
 
 		switch {
-		case tableRows > 0:
-			printTable(p, lines[:tableRows])
-			lines = lines[tableRows:]
-		case startsLongEvidence && shortenEvidence:
-			for i := range 1 + maxEvidenceLines { // the heading and the first entries
-				printLine(p, &lines[i], e)
-			}
-			p.More(evidenceLines - maxEvidenceLines)
-			lines = lines[1+evidenceLines:]
+		case isTableRow(&run[0]):
+			printTable(p, run)
+		case isLongEvidence && shortenEvidence:
+			printExplanationLines(p, run[:maxEvidenceLines], e)
+			p.More(len(run) - maxEvidenceLines)
 		default:
-			printLine(p, &lines[0], e)
-			lines = lines[1:]
+			printExplanationLines(p, run, e)
 		}
 	}
 	return p.Flush()
 }
 
-// countLeadingLines returns the number of consecutive lines at the start of lines that match.
-func countLeadingLines(lines []finding.ExplanationLine, matches func(*finding.ExplanationLine) bool) int {
-	n := 0
-	for n < len(lines) && matches(&lines[n]) {
-		n++
+// splitIntoLineRuns splits lines into the runs that are printed together: the rows of a table, the entries
+// of the evidence, and the text between these. No run is empty.
+func splitIntoLineRuns(lines []finding.ExplanationLine) (runs [][]finding.ExplanationLine) {
+	belongTogether := func(a, b *finding.ExplanationLine) bool {
+		return isTableRow(a) == isTableRow(b) && isEvidenceLine(a) == isEvidenceLine(b)
 	}
-	return n
+
+	for i := range lines {
+		if i == 0 || !belongTogether(&lines[i-1], &lines[i]) {
+			runs = append(runs, nil)
+		}
+		last := len(runs) - 1
+		runs[last] = append(runs[last], lines[i])
+	}
+	return runs
 }
+
+func isEvidenceLine(line *finding.ExplanationLine) bool { return line.Kind == finding.EvidenceLine }
 
 func isTableRow(line *finding.ExplanationLine) bool {
 	return line.Parts != nil && line.Parts.Cells != nil
 }
 
-func isEvidenceLine(line *finding.ExplanationLine) bool { return line.Kind == finding.EvidenceLine }
+// isOmittedCountLine reports whether a line outside a table is the note that ends a truncated list.
+func isOmittedCountLine(line *finding.ExplanationLine) bool {
+	return line.Kind == finding.HeadingLine && line.Parts != nil
+}
+
+// isEffectLine reports whether a line about a cause is indented, and so describes an effect of the cause above.
+func isEffectLine(line *finding.ExplanationLine) bool { return strings.HasPrefix(line.Text, " ") }
+
+// splitLineMargin splits a line's text into its margin, which has the indentation and any label, and the rest.
+func splitLineMargin(line *finding.ExplanationLine) (margin, rest string) {
+	return line.Text[:line.Indent], line.Text[line.Indent:]
+}
 
 // printTable prints lines as a table, using the first line as the header. To save space on a terminal, it
 // omits columns whose values are all unknown, since the explanation lists its unknowns separately.
@@ -82,11 +94,14 @@ func printTable(p *term.Printer, lines []finding.ExplanationLine) {
 
 	table := term.NewTable()
 	for i, line := range lines {
+		isHeader := i == 0
+		isAboutDeadBroker := line.Parts.Down
+
 		style := term.Plain
 		switch {
-		case i == 0: // the header
+		case isHeader:
 			style = term.Faint
-		case line.Parts.Down: // a dead broker
+		case isAboutDeadBroker:
 			style = term.Removed
 		}
 
@@ -101,42 +116,39 @@ func printTable(p *term.Printer, lines []finding.ExplanationLine) {
 	p.Table(table)
 }
 
-// printLine prints one line of e that isn't part of a table, in the style for its kind.
-func printLine(p *term.Printer, line *finding.ExplanationLine, e *finding.Explanation) {
-	switch line.Kind {
-	case finding.AnswerLine:
-		style := answerStyle(e)
-		p.Verdict(style, style.Of(line.Text))
-	case finding.BlockingLine: // a cause that makes the subject unavailable or stuck
-		printCause(p, line, term.Bad)
-	case finding.RemarkLine: // any other cause
-		printCause(p, line, term.Warn)
-	case finding.RemedyLine:
-		printRemedyLine(p, line)
-	case finding.HeadingLine:
-		// This kind also covers the note that ends a truncated list. Only that note has Parts.
-		if line.Parts != nil {
+// printExplanationLines prints lines of e that aren't part of a table, each in the style for its kind.
+func printExplanationLines(p *term.Printer, lines []finding.ExplanationLine, e *finding.Explanation) {
+	for i := range lines {
+		line := &lines[i]
+		switch {
+		case isOmittedCountLine(line):
 			p.More(line.Parts.More)
-		} else {
+		case line.Kind == finding.HeadingLine:
 			p.Line(term.Heading.Of(line.Text))
+		case line.Kind == finding.AnswerLine:
+			style := answerStyle(e)
+			p.Verdict(style, style.Of(line.Text))
+		case line.Kind == finding.BlockingLine: // a cause that makes the subject unavailable or stuck
+			printCause(p, line, term.Bad)
+		case line.Kind == finding.RemarkLine: // any other cause
+			printCause(p, line, term.Warn)
+		case line.Kind == finding.RemedyLine:
+			printRemedyLine(p, line)
+		default:
+			p.Line(term.Faint.Of(line.Text))
 		}
-	default:
-		p.Line(term.Faint.Of(line.Text))
 	}
 }
 
-// printCause prints a line that describes a cause, prefixed with the given style's symbol. An indented
-// line describes an effect of the cause above it, and gets no symbol.
+// printCause prints a line that describes a cause, prefixed with the given style's symbol. An effect gets
+// no symbol.
 func printCause(p *term.Printer, line *finding.ExplanationLine, style term.Style) {
-	isEffect := strings.HasPrefix(line.Text, " ")
-	if !isEffect {
-		p.Verdict(style, term.Strong.Of(line.Text))
+	if isEffectLine(line) {
+		margin, effect := splitLineMargin(line)
+		p.Item(style.Of(margin), term.Plain.Of(effect))
 		return
 	}
-
-	prefix := line.Text[:line.Indent]
-	effect := line.Text[line.Indent:]
-	p.Item(style.Of(prefix), term.Plain.Of(effect))
+	p.Verdict(style, term.Strong.Of(line.Text))
 }
 
 // printRemedyLine prints one line of a remedy. Its label, such as "Fix: ", is styled as a warning if the
@@ -147,8 +159,9 @@ func printRemedyLine(p *term.Printer, line *finding.ExplanationLine) {
 		style = term.Warn
 	}
 
-	label := line.Text[:line.Indent]
-	p.Item(style.Of(label), remedySpans(line.Parts.Remedy)...)
+	label, _ := splitLineMargin(line)
+	wording := line.Parts.Remedy
+	p.Item(style.Of(label), remedySpans(wording)...)
 }
 
 // answerStyle returns the style for an explanation's answer. It returns term.Good only if the
