@@ -55,7 +55,9 @@ func DescribeNewFindings(before, after []finding.Finding, maxNames int) []string
 		if p.cause != nil {
 			lines = append(lines, text.Printable(p.cause.Text))
 		}
-		lines = append(lines, p.effectLines(maxNames)...)
+		for _, b := range p.bundles(ShortListLen) {
+			lines = append(lines, b.text(maxNames))
+		}
 	}
 	return lines
 }

@@ -2,9 +2,7 @@ package rules
 
 import (
 	"slices"
-	"strings"
 
-	"kstate/internal/util/term"
 	"kstate/model/finding"
 )
 
@@ -15,59 +13,58 @@ import (
 //	  orders-0 is offline                          an effect, as a bundle of one finding
 //	  12 partitions are under-replicated: ...      a bundle of 12 effects
 
-// A paragraph is a group of findings that are reported together. It holds a root cause and its
-// effects. If there is no root cause, it holds findings of the same kind and severity, or else
-// findings about work in progress.
+// A paragraph is a root cause and its effects, or else a group of similar findings that have no root cause.
 type paragraph struct {
-	severity finding.Severity // the highest among the cause and the effects
-	cause    *finding.Finding // nil if there is no root cause
-	effects  []*finding.Finding
+	severity finding.Severity   // the highest in the paragraph
+	cause    *finding.Finding   // nil if there is no root cause
+	effects  []*finding.Finding // all the findings except the root cause
 
 	// deadBrokers is nil unless the paragraphs of many dead brokers were merged into this one.
 	deadBrokers []int32
 }
 
-// paragraphs groups findings by root cause. Findings with no root cause are grouped by kind and
-// severity. The most severe groups come first.
+// paragraphs groups findings by root cause, or else by similarity. The most severe groups come first.
 func paragraphs(list []finding.Finding) []*paragraph {
 	var report []*paragraph
-	byKey := map[string]*paragraph{}
 
-	// Each root cause starts a paragraph, keyed by the ID by which its effects refer to it.
+	// Each root cause starts a paragraph.
+	byCauseID := map[string]*paragraph{}
 	for i := range list {
 		f := &list[i]
 		if id := causeIDOf(f); id != "" {
 			p := &paragraph{severity: f.Severity, cause: f}
-			byKey[id] = p
+			byCauseID[id] = p
 			report = append(report, p)
 		}
 	}
 
 	// Every other finding joins its root cause if that is in the list, or else similar findings.
+	bySimilarity := map[similarityKey]*paragraph{}
 	redundantISREmpty := partitionsWithRedundantISREmpty(list)
 	for i := range list {
 		f := &list[i]
-		isRootCause := causeIDOf(f) != ""
 		isRedundant := f.Is(ISREmpty) && redundantISREmpty[f.Partition]
-		if isRootCause || isRedundant {
+		if isRootCauseFinding(f) || isRedundant {
+			continue
+		}
+		if p, ok := byCauseID[f.Because]; ok {
+			p.add(f)
 			continue
 		}
 
-		key := f.Because
-		if byKey[key] == nil {
-			key = keyOfSimilarFindings(f)
+		key := similarityKeyOf(f)
+		if bySimilarity[key] == nil {
+			bySimilarity[key] = &paragraph{severity: f.Severity}
+			report = append(report, bySimilarity[key])
 		}
-		if byKey[key] == nil {
-			p := &paragraph{severity: f.Severity}
-			byKey[key] = p
-			report = append(report, p)
-		}
-		byKey[key].addEffect(f)
+		bySimilarity[key].add(f)
 	}
 
 	slices.SortStableFunc(report, func(a, b *paragraph) int { return mostSevereFirst(a.severity, b.severity) })
 	return report
 }
+
+func isRootCauseFinding(f *finding.Finding) bool { return causeIDOf(f) != "" }
 
 // causeIDOf returns the string that other findings store in Finding.Because to identify f as their
 // cause, such as "broker:2". It returns "" if f can't be a cause.
@@ -79,12 +76,19 @@ func causeIDOf(f *finding.Finding) string {
 	return rule.RootCauseID(f)
 }
 
-// keyOfSimilarFindings returns the key of the paragraph that f joins if it has no root cause.
-func keyOfSimilarFindings(f *finding.Finding) string {
+// A similarityKey is equal for findings that share a paragraph if they have no root cause. They are either of
+// the same kind and severity, or all about work in progress.
+type similarityKey struct {
+	kind       Kind
+	severity   finding.Severity
+	inProgress bool
+}
+
+func similarityKeyOf(f *finding.Finding) similarityKey {
 	if f.InProgress {
-		return workInProgress.Label
+		return similarityKey{inProgress: true}
 	}
-	return string(f.Kind) + " " + string(f.Severity)
+	return similarityKey{kind: f.Kind, severity: f.Severity}
 }
 
 // partitionsWithRedundantISREmpty returns the set of partitions for which an ISREmpty finding would add
@@ -103,11 +107,9 @@ func partitionsWithRedundantISREmpty(list []finding.Finding) map[string]bool {
 	return offline
 }
 
-func (p *paragraph) addEffect(f *finding.Finding) {
+func (p *paragraph) add(f *finding.Finding) {
 	p.effects = append(p.effects, f)
-
-	isMostSevere := mostSevereFirst(f.Severity, p.severity) < 0
-	if isMostSevere {
+	if severityExceeds(f.Severity, p.severity) {
 		p.severity = f.Severity
 	}
 }
@@ -124,46 +126,34 @@ func (p *paragraph) firstFinding() *finding.Finding {
 	return p.effects[0]
 }
 
-// headline returns the paragraph's first line without any details, such as "broker 2 is down".
-func (p *paragraph) headline() string {
-	var firstLine bundle
-	if p.cause != nil {
-		firstLine = singleBundle(p.cause)
-	} else {
-		firstLine = p.bundles(ShortListLen)[0]
-	}
-	beforeColon, _, _ := strings.Cut(firstLine.headline(), ": ")
-	return beforeColon
-}
-
-// block returns the paragraph as styled text: the root cause, then a line for each of the given bundles of
-// effects, most severe first. A line names at most maxNames subjects, with 0 meaning no limit.
-func (p *paragraph) block(effects []bundle, maxNames int) *Block {
-	block := &Block{Severity: p.severity}
-
-	// Under a root cause, the effects aren't emphasized and don't repeat the time at which it began.
-	const noTimeShown int64 = 0
-	effectStyle := term.Strong
-	timeShown := noTimeShown
-	if p.cause != nil {
-		block.Cause = singleBundle(p.cause).spans(term.Strong, maxNames, noTimeShown)
-		effectStyle = term.Plain
-		timeShown = p.cause.Since
+// bundles groups the findings other than the root cause into lines, in the order of the rule table. Findings of
+// one kind share a line if there are more than maxLinesPerKind of them and their rule allows it.
+func (p *paragraph) bundles(maxLinesPerKind int) []bundle {
+	// In a paragraph with no root cause, either all the findings are in progress or none is.
+	if p.cause == nil && p.effects[0].InProgress {
+		return []bundle{{findings: p.effects, rule: workInProgress}}
 	}
 
-	for _, b := range effects {
-		line := BlockLine{Severity: b.severity(), Text: b.spans(effectStyle, maxNames, timeShown)}
-		block.Lines = append(block.Lines, line)
+	findingsByKind := map[Kind][]*finding.Finding{}
+	for _, f := range p.effects {
+		// A dead broker's finding already counts its replicas, so they need no lines of their own.
+		countedByCause := p.cause != nil && f.Is(ReplicaOnMissingBroker)
+		if !countedByCause {
+			findingsByKind[f.Kind] = append(findingsByKind[f.Kind], f)
+		}
 	}
-	slices.SortStableFunc(block.Lines, func(a, b BlockLine) int { return mostSevereFirst(a.Severity, b.Severity) })
-	return block
-}
 
-// effectLines returns the paragraph's effects as unstyled lines of text.
-func (p *paragraph) effectLines(maxNames int) []string {
-	var lines []string
-	for _, b := range p.bundles(ShortListLen) {
-		lines = append(lines, b.text(maxNames))
+	var bundles []bundle
+	for i := range all {
+		rule := &all[i]
+		findings := findingsByKind[rule.Kind]
+		if len(findings) > maxLinesPerKind && rule.canShareLine() {
+			bundles = append(bundles, bundle{findings: findings, rule: rule})
+			continue
+		}
+		for single := range slices.Chunk(findings, 1) {
+			bundles = append(bundles, bundle{findings: single, rule: rule})
+		}
 	}
-	return lines
+	return bundles
 }

@@ -1,8 +1,6 @@
 package rules
 
 import (
-	"cmp"
-	"fmt"
 	"slices"
 
 	"kstate/internal/util/text"
@@ -11,7 +9,7 @@ import (
 )
 
 // This file sums up an audit in one line, which must fit into the status line of a monitoring system. The
-// line has a clause for the dead brokers, and one for each bundle, which is a group of similar findings.
+// line has a clause for the dead brokers, and one for each bundle of findings of the same kind.
 
 const (
 	maxSummaryBytes     = 200 // the most severe kind of finding is included even if it doesn't fit
@@ -23,62 +21,50 @@ const (
 // severity. Summary ignores findings below minSeverity, except those about dead brokers. The second
 // result is the number of findings left out for lack of space.
 func Summary(list []finding.Finding, minSeverity finding.Severity) (summary string, omitted int) {
-	deadBrokers, groups := groupForSummary(list, minSeverity)
-	if len(deadBrokers) > 0 {
-		summary = summarizeDeadBrokers(deadBrokers, list)
+	deadBrokers := summarizeDeadBrokers(list)
+	bundles := bundlesForSummary(list, minSeverity)
+	if len(bundles) == 0 {
+		return deadBrokers, 0
 	}
 
-	for i, group := range groups {
-		if summary == "" {
-			summary = group.openingClause()
-			continue
-		}
-
-		clause := group.headline()
-		isMostSevere := i == 0
-		fits := len(summary)+len(clause) <= maxSummaryBytes
-		if !fits && !isMostSevere {
-			return summary, countBundledFindings(groups[i:])
+	summary = openingOfSummary(deadBrokers, bundles[0])
+	rest := bundles[1:]
+	for i, b := range rest {
+		clause := b.headline()
+		if len(summary)+len(clause) > maxSummaryBytes {
+			return summary, countBundledFindings(rest[i:])
 		}
 		summary += "; " + clause
 	}
 	return summary, 0
 }
 
-// groupForSummary returns the sorted IDs of the dead brokers. It groups the other findings that are
-// worth a mention by kind, in order of first appearance.
-func groupForSummary(list []finding.Finding, minSeverity finding.Severity) (deadBrokers []int32, groups []bundle) {
-	indexOfKind := map[Kind]int{}
-	for i := range list {
-		f := &list[i]
-		if f.Is(BrokerDown) {
-			deadBrokers = append(deadBrokers, *f.Broker)
-			continue
-		}
-
-		tooMinor := mostSevereFirst(minSeverity, f.Severity) < 0
-		hasRootCause := f.Because != ""
-		impliedByDeadBroker := f.Is(ReplicaOnMissingBroker) && hasRootCause
-		if tooMinor || impliedByDeadBroker {
-			continue
-		}
-
-		// Findings can be counted together only if their rule has a plural wording, which is its Summary.
-		if j, ok := indexOfKind[f.Kind]; ok && groups[j].rule.Summary != "" {
-			groups[j].findings = append(groups[j].findings, f)
-		} else {
-			indexOfKind[f.Kind] = len(groups)
-			groups = append(groups, singleBundle(f))
-		}
+// openingOfSummary returns the part of a summary that is never left out: the clause about dead brokers, if
+// there is one, and a clause for the most severe bundle.
+func openingOfSummary(deadBrokers string, mostSevere bundle) string {
+	switch {
+	case deadBrokers != "":
+		return deadBrokers + "; " + mostSevere.headline()
+	case len(mostSevere.findings) == 1:
+		return mostSevere.findings[0].Text // with its details, since nothing else gives a cause
 	}
-
-	slices.Sort(deadBrokers)
-	return deadBrokers, groups
+	return mostSevere.headline()
 }
 
-// summarizeDeadBrokers returns a clause such as "broker 2 is down". It doesn't call the brokers down if
-// a finding in list shows that one of them is still running.
-func summarizeDeadBrokers(ids []int32, list []finding.Finding) string {
+// summarizeDeadBrokers returns a clause such as "broker 2 is down", or "" if no broker is. It doesn't call the
+// brokers down if a finding shows that one of them is still running.
+func summarizeDeadBrokers(list []finding.Finding) string {
+	var ids []int32
+	for i := range list {
+		if list[i].Is(BrokerDown) {
+			ids = append(ids, *list[i].Broker)
+		}
+	}
+	if len(ids) == 0 {
+		return ""
+	}
+	slices.Sort(ids)
+
 	names := model.NameFirstBrokers(ids, maxBrokersInSummary)
 	if slices.ContainsFunc(list, func(f finding.Finding) bool { return f.RunsUnregistered }) {
 		return text.Pluralf(len(ids), "%s is not registered", "%s are not registered", names)
@@ -86,46 +72,31 @@ func summarizeDeadBrokers(ids []int32, list []finding.Finding) string {
 	return text.Pluralf(len(ids), "%s is down", "%s are down", names)
 }
 
+// bundlesForSummary bundles findings by kind, in order of first appearance. It omits those below minSeverity,
+// and those that the clause about dead brokers covers.
+func bundlesForSummary(list []finding.Finding, minSeverity finding.Severity) (bundles []bundle) {
+	indexOfKind := map[Kind]int{}
+	for i := range list {
+		f := &list[i]
+		hasRootCause := f.Because != ""
+		coveredByDeadBrokers := f.Is(BrokerDown) || (f.Is(ReplicaOnMissingBroker) && hasRootCause)
+		if coveredByDeadBrokers || severityExceeds(minSeverity, f.Severity) {
+			continue
+		}
+
+		if j, ok := indexOfKind[f.Kind]; ok && bundles[j].rule.canShareLine() {
+			bundles[j].findings = append(bundles[j].findings, f)
+		} else {
+			indexOfKind[f.Kind] = len(bundles)
+			bundles = append(bundles, singleBundle(f))
+		}
+	}
+	return bundles
+}
+
 func countBundledFindings(bundles []bundle) (n int) {
 	for _, b := range bundles {
 		n += len(b.findings)
 	}
 	return n
-}
-
-// openingClause returns the bundle's text for the start of a summary. No dead broker explains the
-// problem there, so a single finding keeps its details.
-func (b bundle) openingClause() string {
-	if len(b.findings) == 1 {
-		return b.findings[0].Text
-	}
-	return b.headline()
-}
-
-// headline returns the bundle's text without details, such as "5 partitions are offline".
-func (b bundle) headline() string {
-	if b.rule == workInProgress {
-		return b.rule.Label + ": " + describeWorkInProgress(b.findings, bundle.headline)
-	}
-	if len(b.findings) > 1 {
-		return fmt.Sprintf(b.pluralFormat(), len(b.findings))
-	}
-
-	f := b.findings[0]
-	return text.Printable(cmp.Or(f.Headline, f.Text))
-}
-
-// pluralFormat returns the format of the headline for several findings, such as "%d partitions are
-// offline". A rule may have a stronger wording for when all the findings are more severe than usual.
-func (b bundle) pluralFormat() string {
-	if b.rule.SummaryIfWorse == "" {
-		return b.rule.Summary
-	}
-	for _, f := range b.findings {
-		worseThanUsual := mostSevereFirst(f.Severity, b.rule.Severity) < 0
-		if !worseThanUsual {
-			return b.rule.Summary
-		}
-	}
-	return b.rule.SummaryIfWorse
 }

@@ -61,7 +61,8 @@ func printAuditSummary(out *term.Printer, list []finding.Finding, highest findin
 // than maxNames subjects, and so doesn't name them all.
 func printAuditParagraphs(out *term.Printer, body []*paragraph, maxNames int, target Target) (truncated bool) {
 	chosenRemedies := chooseReportRemedies(body)
-	remedyWriter := &finding.RemedyWriter{Flags: target.Flags, WhyFlags: target.WhyFlags, Whole: maxNames == 0}
+	unabridged := maxNames == 0
+	noteWriter := newRemedyNoteWriter(target, unabridged)
 	hasTooManyNames := func(b bundle) bool { return maxNames > 0 && len(b.findings) > maxNames }
 
 	for i, p := range body {
@@ -70,7 +71,7 @@ func printAuditParagraphs(out *term.Printer, body []*paragraph, maxNames int, ta
 		}
 		bundles := p.bundles(ShortListLen)
 		block := p.block(bundles, maxNames)
-		block.Notes = p.remedyNotes(&chosenRemedies[i], remedyWriter)
+		block.Notes = noteWriter.notesFor(p, &chosenRemedies[i])
 		block.Print(out)
 
 		if slices.ContainsFunc(bundles, hasTooManyNames) {
@@ -78,6 +79,29 @@ func printAuditParagraphs(out *term.Printer, body []*paragraph, maxNames int, ta
 		}
 	}
 	return truncated
+}
+
+// block returns the paragraph as styled text: the root cause, if any, and a line for each of the given bundles.
+func (p *paragraph) block(bundles []bundle, maxNames int) *Block {
+	const noCauseTime = 0
+	if p.cause == nil {
+		return &Block{Severity: p.severity, Lines: blockLinesOf(bundles, term.Strong, maxNames, noCauseTime)}
+	}
+	return &Block{
+		Severity: p.severity,
+		Cause:    singleBundle(p.cause).spans(term.Strong, maxNames, noCauseTime),
+		Lines:    blockLinesOf(bundles, term.Plain, maxNames, p.cause.Since),
+	}
+}
+
+// blockLinesOf returns a line for each bundle, most severe first. The lines don't repeat causeSince, the time
+// at which their root cause began.
+func blockLinesOf(bundles []bundle, leadStyle term.Style, maxNames int, causeSince int64) (lines []BlockLine) {
+	for _, b := range bundles {
+		lines = append(lines, BlockLine{Severity: b.severity(), Text: b.spans(leadStyle, maxNames, causeSince)})
+	}
+	slices.SortStableFunc(lines, func(a, b BlockLine) int { return mostSevereFirst(a.Severity, b.Severity) })
+	return lines
 }
 
 // printNoProblemsFound prints the verdict of an audit without findings, and what it is based on.
