@@ -13,8 +13,7 @@ import (
 //
 //	the deletion of orders is waiting for broker 3, the reassignment of orders-0
 //
-// A blocker is one thing that the deletion is waiting for; see known_blockers.go. In the names of the
-// kinds of blockers, a host is a broker that has a replica of the topic.
+// A blocker is one thing that the deletion is waiting for; see known_blockers.go.
 
 // reportBlockedDeletion reports and returns a finding that describes what is blocking the topic's deletion.
 // There must be at least one blocker. The first is treated as the root cause.
@@ -91,7 +90,8 @@ func (c *knownCluster) splitBlockers(blockers []blocker) (brokerIDs []int32, oth
 	namedBrokers := map[int32]bool{}
 	for _, b := range blockers {
 		switch b.kind {
-		case downHost, stoppingHost, unreachableHost, slowHost, silentHost:
+		case downHost, stoppingHost, unreachableHost,
+			slowHost, silentHost:
 			brokerIDs = append(brokerIDs, b.broker)
 			namedBrokers[b.broker] = true
 		case failedHostDir:

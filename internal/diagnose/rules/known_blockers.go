@@ -17,7 +17,8 @@ import (
 //     inferred from changes to the znodes. Some blockers are then uncertain.
 //   - Otherwise blockersInZnodes takes the few blockers that ZooKeeper shows from state.Cluster.Blockers.
 //
-// The rules call deletionBlockers, which picks the best of these sources.
+// The dashboard tracks the first two over time, and passes the result in Facts.Blockers. The rules call
+// deletionBlockers, which picks the best of these sources.
 
 type blockerKind uint8
 
@@ -33,11 +34,11 @@ const (
 	slowHost                              // a host still lists logs of the topic
 	failedReplica                         // a host responded to StopReplica with an error
 	silentHost                            // a host has not responded to StopReplica
-	unseenResponse                        // a response is missing, but an observer can't tell whose
+	unseenResponse                        // a response is missing, but kstate can't tell whose
 	unconfirmedReplica                    // a host's response left out a replica
-	missingState                          // a partition has no state znode, so its replicas can't go offline
-	leftoverMark                          // the topic is still marked ineligible, although the cause is gone
-	failedEvent                           // an error, such as a rejected write, ended the controller's work on it
+	missingState                          // replicas can't go offline without a state znode
+	leftoverMark                          // the topic is still ineligible, but the cause is gone
+	failedEvent                           // an error, such as a rejected write, ended the work
 )
 
 // A blocker is one thing that a topic deletion is waiting for.
@@ -108,7 +109,6 @@ func (c *knownCluster) deletionBlockers(topic string) []blocker {
 // blockersFromBestSource returns the blockers that the controller's real or inferred state shows, or else
 // those that the znodes show. The caller may modify the result.
 func (c *knownCluster) blockersFromBestSource(topic string) []blocker {
-	// The dashboard follows each deletion over time with BlockersOf, and passes the result in the facts.
 	if tracked, ok := c.facts.Blockers[topic]; ok {
 		return slices.Clone(tracked.list)
 	}
@@ -116,14 +116,11 @@ func (c *knownCluster) blockersFromBestSource(topic string) []blocker {
 		return c.blockersInZnodes(topic)
 	}
 
-	memory := deletionMemory{
-		View:     c.view,
-		channels: c.channels,
-		now:      c.now,
-		isIdle:   c.queuedEvents == 0, // the event queue is empty
-		isQuiet:  true,                // there is no history here that could show recent activity
+	memory := &deletionMemory{view: c.view, channels: c.channels, now: c.now, activity: controllerMayBeBusy}
+	if c.queuedEvents == 0 {
+		memory.activity = controllerLongIdle // there is no history here that could show recent activity
 	}
-	return c.blockersInMemory(&memory, topic)
+	return c.blockersInMemory(memory, topic)
 }
 
 // blockersInZnodes returns the reassignments, failed log directories and dead brokers that block a
