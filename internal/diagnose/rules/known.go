@@ -17,8 +17,8 @@ import (
 // The func fields hold results that several rules need. Each is computed on its first call, by the
 // function that prepare assigns to it, whose comment has the details.
 type knownCluster struct {
-	input
-	facts  Facts
+	input        // the data itself, such as c.view and c.znodes; see known_input.go
+	facts  Facts // what the znodes' contents don't show
 	minISR *state.MinISR
 
 	// The cluster as a whole.
@@ -35,7 +35,7 @@ type knownCluster struct {
 	topicsWithoutISRs  func() map[string]bool          // pasted tool output shows no leaders or ISRs for these
 	usualReplicaCounts func() map[string]int           // estimated replication factor before any reassignment
 	halfDeleted        func() map[string]state.Verdict // the deletion began, but its request was removed
-	doubtfulOutages    func() map[string]bool          // topics with offline partitions that may be half deleted
+	doubtfulOutages    func() map[string]bool          // possibly half deleted, and partly offline
 
 	// Leaders and elections.
 	electionFailure     func() (model.TopicPartition, error) // a partition whose config makes elections fail

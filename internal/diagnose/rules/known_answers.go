@@ -27,6 +27,10 @@ func (c *knownCluster) answer(id int32) *state.BrokerAnswer {
 	return c.znodes.Answer(id)
 }
 
+// condition returns what is known about the broker: whether it is registered, responds to kstate and
+// hears from the controller.
+func (c *knownCluster) condition(id int32) state.Condition { return c.znodes.Condition(id) }
+
 // firstResponder returns the first broker that responded or, if none did, the first one queried. At least
 // one broker must have been queried.
 func (c *knownCluster) firstResponder() int32 {

@@ -17,8 +17,8 @@ import (
 func (c *knownCluster) possibleNewIDs() map[int32][]int32 {
 	byOldID := map[int32][]int32{}
 	for _, newcomer := range c.idleBrokers() {
-		oldIDs, hasLogs := c.possibleOldIDs(newcomer)
-		if !hasLogs {
+		oldIDs, matchedByLogs := c.possibleOldIDs(newcomer)
+		if !matchedByLogs {
 			continue
 		}
 		for _, oldID := range oldIDs {
@@ -29,30 +29,37 @@ func (c *knownCluster) possibleNewIDs() map[int32][]int32 {
 }
 
 // possibleOldIDs returns the dead brokers that may have restarted as newcomer, which must have no
-// assigned replicas. hasLogs reports whether newcomer has logs for existing partitions. If so, a
-// dead broker qualifies only if its replicas match those logs exactly.
-func (c *knownCluster) possibleOldIDs(newcomer int32) (ids []int32, hasLogs bool) {
+// assigned replicas. matchedByLogs reports whether newcomer has logs for existing partitions, against
+// which those brokers were checked.
+func (c *knownCluster) possibleOldIDs(newcomer int32) (ids []int32, matchedByLogs bool) {
 	ids = c.downBeforeNewcomer(newcomer)
+	logs := c.logsOfNewcomer(newcomer)
+	if len(logs) == 0 {
+		return ids, false
+	}
+	return slices.DeleteFunc(ids, func(id int32) bool { return !c.isAssignedExactly(id, logs) }), true
+}
+
+// logsOfNewcomer returns the existing partitions for which newcomer is known to have logs. Such logs are all
+// strays, because nothing is assigned to it.
+func (c *knownCluster) logsOfNewcomer(newcomer int32) []model.TopicPartition {
 	response := c.answer(newcomer)
 	if response == nil {
-		return ids, false
+		return nil
 	}
+	isGone := func(tp model.TopicPartition) bool { return len(c.view.Assignment(tp).Replicas) == 0 }
+	return slices.DeleteFunc(flattenPartitions(response.Strays), isGone)
+}
 
-	// The newcomer's logs are all strays, because nothing is assigned to it. Keep the brokers that have a
-	// replica for each of them.
-	logCount := 0
-	for _, tp := range flattenPartitions(response.Strays) {
-		if replicas := c.view.Assignment(tp).Replicas; len(replicas) > 0 {
-			logCount++
-			ids = slices.DeleteFunc(ids, func(id int32) bool { return !slices.Contains(replicas, id) })
+// isAssignedExactly reports whether the broker has a replica of each of the partitions, and of no other.
+func (c *knownCluster) isAssignedExactly(id int32, partitions []model.TopicPartition) bool {
+	for _, tp := range partitions {
+		if !slices.Contains(c.view.Assignment(tp).Replicas, id) {
+			return false
 		}
 	}
-	if logCount == 0 {
-		return ids, false
-	}
-
-	hasOtherReplicas := func(id int32) bool { return c.view.Hosts(id) != logCount }
-	return slices.DeleteFunc(ids, hasOtherReplicas), true
+	replicaCount := c.view.Hosts(id)
+	return replicaCount == len(partitions)
 }
 
 // downBeforeNewcomer returns the dead brokers that may already have been down when newcomer registered.
@@ -69,15 +76,23 @@ func (c *knownCluster) downBeforeNewcomer(newcomer int32) []int32 {
 		return down
 	}
 
-	deaths := map[int32]deathOrder{}
+	// A broker is ruled out if some partition dates its death after the registration, and none before it.
+	deadBefore := map[int32]bool{}
+	deadAfter := map[int32]bool{}
 	for tp, p := range partitionsNotBeingDeleted(c.view) {
 		for _, id := range p.Assignment.Replicas {
-			if slices.Contains(down, id) && deaths[id] != mayHaveDiedBefore {
-				deaths[id] = max(deaths[id], c.deathOrderFromState(id, tp, p, timing))
+			if !slices.Contains(down, id) || deadBefore[id] {
+				continue
+			}
+			switch c.deathOrderFromState(id, tp, p, timing) {
+			case mayHaveDiedBefore:
+				deadBefore[id] = true
+			case diedAfter:
+				deadAfter[id] = true
 			}
 		}
 	}
-	return slices.DeleteFunc(down, func(id int32) bool { return deaths[id] == diedAfter })
+	return slices.DeleteFunc(down, func(id int32) bool { return deadAfter[id] && !deadBefore[id] })
 }
 
 // A newcomerTiming holds the times, in Unix milliseconds, with which state znodes are compared.
@@ -89,8 +104,7 @@ type newcomerTiming struct {
 	deathMayBeNoticedLate bool
 }
 
-// lastStaticID is the default of reserved.broker.max.id. Kafka generates the IDs above it, and
-// kstate's own controller takes this one if it is free.
+// lastStaticID is the default of reserved.broker.max.id. Kafka generates the IDs above it.
 const lastStaticID = 1000
 
 // timingOfNewcomer returns the timing of newcomer's registration. down lists all the dead brokers.
@@ -98,18 +112,21 @@ func (c *knownCluster) timingOfNewcomer(newcomer int32, down []int32) newcomerTi
 	registeredAt := c.facts.Created(znode.BrokerIDPath(newcomer))
 	electedAt := c.facts.Created(znode.ControllerPath)
 
+	// A death is handled late if the controller had to be replaced, or if no broker was left to act as one. And a
+	// broker with a generated ID can register again before its old session has expired.
+	brokersWithReplicas := c.view.Assigned()
 	hasNewController := electedAt >= registeredAt
-	noBrokerWasLeft := len(down) == len(c.view.Assigned())
-	hasGeneratedID := newcomer > lastStaticID // such a broker need not wait for its old session to expire
+	allAreDown := len(down) == len(brokersWithReplicas)
+	hasGeneratedID := newcomer > lastStaticID
+
 	return newcomerTiming{
 		registeredAt:          registeredAt,
 		electedAt:             electedAt,
-		deathMayBeNoticedLate: hasNewController || noBrokerWasLeft || hasGeneratedID,
+		deathMayBeNoticedLate: hasNewController || allAreDown || hasGeneratedID,
 	}
 }
 
-// A deathOrder says when a broker died, relative to the newcomer's registration. If the broker's
-// partitions disagree, the greatest value wins.
+// A deathOrder says when a broker died, relative to the newcomer's registration.
 type deathOrder uint8
 
 const (
@@ -129,25 +146,23 @@ func (c *knownCluster) deathOrderFromState(
 	path := znode.TopicPartitionStatePath(tp)
 	writtenAt := c.facts.Written(path)
 
-	// Until the controller has handled the death, the partition has a leader and the broker is in its ISR.
-	reflectsDeath := p.Leader() == model.NoLeader || !slices.Contains(p.ISR(), id)
-	if reflectsDeath && writtenAt <= timing.registeredAt {
-		return mayHaveDiedBefore
+	// If the partition already existed, the write may be a late reaction to a death before the registration.
+	reactionMayBeLate := timing.deathMayBeNoticedLate && c.facts.Created(path) < timing.registeredAt
+	reactionDeadline := timing.registeredAt
+	if reactionMayBeLate {
+		reactionDeadline += deathNoticeMillis
 	}
 
-	// The write may be a late reaction to an earlier death, but only if the partition already existed.
-	writeMayBeLate := timing.deathMayBeNoticedLate && c.facts.Created(path) < timing.registeredAt
-	if !writeMayBeLate {
-		return diedAfter
-	}
-	if reflectsDeath && writtenAt <= timing.registeredAt+deathNoticeMillis {
+	// Until the controller has handled the death, the partition has a leader and the broker is in its ISR.
+	deathWasHandled := p.Leader() == model.NoLeader || !slices.Contains(p.ISR(), id)
+	if deathWasHandled && writtenAt <= reactionDeadline {
 		return mayHaveDiedBefore
 	}
 
 	// If the entire ISR was down during a controller failover, the time proves nothing: every new
 	// controller rewrites such a state (or, before Kafka 2.3, none does).
 	failoverEnd := max(timing.registeredAt, timing.electedAt) + deathNoticeMillis
-	if !c.hasOnlineCleanCandidate(tp) && writtenAt <= failoverEnd {
+	if reactionMayBeLate && !c.hasOnlineCleanCandidate(tp) && writtenAt <= failoverEnd {
 		return deathOrderUnknown
 	}
 	return diedAfter

@@ -28,9 +28,9 @@ func (c *knownCluster) firstDownBrokerCauseID(brokers []int32) string {
 	return ""
 }
 
-// firstOfflineCauseID returns the ID of a root cause for which tp's replica on one of the brokers is offline, or
-// "" if there is none. It prefers a broker that is down, then a failed log directory, and then a broker that
-// is registered but not working.
+// firstOfflineCauseID returns the root cause ID that explains why tp's replica on one of the brokers is offline,
+// or "" if there is none. It prefers a broker that is down, then a failed log directory, and then a broker
+// that is registered but not working.
 func (c *knownCluster) firstOfflineCauseID(tp model.TopicPartition, brokers []int32) string {
 	if causeID := c.firstDownBrokerCauseID(brokers); causeID != "" {
 		return causeID
@@ -41,4 +41,28 @@ func (c *knownCluster) firstOfflineCauseID(tp model.TopicPartition, brokers []in
 		}
 	}
 	return c.firstFaultRootCause(brokers...)
+}
+
+// firstFaultRootCause returns the root cause ID for the first of the brokers that is registered but not
+// working, or "" if there is none.
+func (c *knownCluster) firstFaultRootCause(brokers ...int32) string {
+	for _, broker := range brokers {
+		fault := c.brokerFault(broker)
+		if fault == BrokerMetadataStale {
+			return c.causeIDOfStaleMetadata(broker)
+		}
+		if fault != "" {
+			return brokerProblemCauseID(fault, broker)
+		}
+	}
+	return ""
+}
+
+// causeIDOfStaleMetadata blames the controller for a broker's stale metadata if it has missed the broker's
+// restart. Otherwise it blames the finding about the stale metadata, which may cover several brokers.
+func (c *knownCluster) causeIDOfStaleMetadata(broker int32) string {
+	if causeID := c.missedRestartRootCause(broker); causeID != "" {
+		return causeID
+	}
+	return brokerProblemCauseID(BrokerMetadataStale, c.brokerOfStaleFinding(broker))
 }

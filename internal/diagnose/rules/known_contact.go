@@ -1,7 +1,6 @@
 package rules
 
 import (
-	"cmp"
 	"slices"
 
 	"kstate/internal/cluster/state"
@@ -19,51 +18,29 @@ func (c *knownCluster) brokerFault(id int32) Kind {
 	if response == nil {
 		return ""
 	}
+
 	condition := c.condition(id)
-	if condition == state.BrokerUnknown {
+	mayBeShuttingDown := c.znodes.ShuttingDown(id) != state.No // a suspicion is enough
+	switch {
+	case condition == state.BrokerUnknown:
 		return ""
-	}
-
-	// A shutdown counts even if it is only suspected.
-	if c.znodes.ShuttingDown(id) != state.No {
+	case mayBeShuttingDown:
 		return BrokerStopping
-	}
-
-	switch condition {
-	case state.BrokerSilent: // it gave no response, for whatever reason
-		acceptsConnections := response.Contact == state.Silent
-		if acceptsConnections {
-			return BrokerSilent
-		}
-		return ListenerUnreachable
-	case state.BrokerCutOffFromController:
-		if c.isStale(id) {
-			return BrokerMetadataStale
-		}
+	case condition == state.BrokerSilent:
+		return faultOfUnresponsiveBroker(response)
+	case condition == state.BrokerCutOffFromController && c.isStale(id):
+		return BrokerMetadataStale
 	}
 	return ""
 }
 
-// firstFaultRootCause returns the ID of the root cause (see Finding.Because) for the first of the given
-// brokers that has a fault, or "" if none has.
-func (c *knownCluster) firstFaultRootCause(ids ...int32) string {
-	for _, id := range ids {
-		fault := c.brokerFault(id)
-		if fault == BrokerMetadataStale {
-			// Blame the controller if it has missed the broker's restart. Otherwise blame the finding
-			// about the stale metadata, which may cover several brokers.
-			return cmp.Or(c.missedRestartRootCause(id), brokerProblemCauseID(fault, c.brokerOfStaleFinding(id)))
-		}
-		if fault != "" {
-			return brokerProblemCauseID(fault, id)
-		}
+// faultOfUnresponsiveBroker returns the fault of a registered broker that didn't respond to kstate's query.
+func faultOfUnresponsiveBroker(query *state.BrokerAnswer) Kind {
+	if query.Contact == state.Silent { // kstate could connect, but its requests went unanswered
+		return BrokerSilent
 	}
-	return ""
+	return ListenerUnreachable
 }
-
-// condition returns what is known about the broker: whether it is registered, responds to kstate and
-// hears from the controller.
-func (c *knownCluster) condition(id int32) state.Condition { return c.znodes.Condition(id) }
 
 // hungOrFirewalled reports whether connections to a registered broker time out. The two causes are
 // indistinguishable, because a hung process looks like a firewall once its listen backlog is full.

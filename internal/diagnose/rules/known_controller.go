@@ -1,8 +1,6 @@
 package rules
 
 import (
-	"fmt"
-
 	"kstate/internal/cluster/state"
 	"kstate/model"
 	"kstate/model/znode"
@@ -11,19 +9,28 @@ import (
 // This file decides whether the cluster has a working controller. Seen from outside, a controller works if
 // /controller names a registered broker and the backlog is being worked off. The backlog is the controller's
 // pending work according to ZooKeeper, such as elections and deletion requests.
+//
+// Three kinds of findings describe a controller that is elected but doesn't do that work:
+//
+//	ControllerNotDraining    it has made no progress on the backlog for a long time
+//	ControllerNotReacting    it has ignored a broker's death or return
+//	ControllerNotAnswering   controllers keep being elected and resigning
+
+// noKnownControllerProblem means that the controller is working, or that nothing shows otherwise.
+const noKnownControllerProblem Kind = ""
 
 // classifyController returns the kind of finding that explains why the cluster has no working
-// controller. It returns "" if the controller is working or its condition is unknown. Other code calls
-// controllerProblem, which caches the result.
+// controller. Other code calls controllerProblem, which caches the result.
 func (c *knownCluster) classifyController() Kind {
 	// With the controller's in-memory state at hand, there is no need to infer its condition from znodes.
 	if c.knows(state.ControllerMemory) || !c.knows(state.ControllerID) {
-		return ""
+		return noKnownControllerProblem
 	}
 	if c.isUnparsableZnode(znode.ControllerEpochPath) {
 		return ControllerEpochUnparsable
 	}
 
+	// Unlike c.controllerStatus, Role also accounts for elections that took place while kstate was reading.
 	switch c.znodes.Role().Status {
 	case model.ControllerAbsent:
 		return c.classifyAbsentController()
@@ -42,60 +49,44 @@ func (c *knownCluster) classifyController() Kind {
 	}
 }
 
-// classifyAbsentController is classifyController for a cluster without a /controller znode.
+// classifyAbsentController returns the problem of a cluster without a /controller znode.
 func (c *knownCluster) classifyAbsentController() Kind {
-	if _, controllersKeepFailing := c.znodes.Backlog().ControllerLoop(); controllersKeepFailing {
+	if c.controllersKeepResigning() {
 		return ControllerNotAnswering
 	}
-	if c.Patience() == state.ForVacancy {
-		return "" // the brokers still have time to elect one
+	brokersStillHaveTimeToElect := c.Patience() == state.ForVacancy
+	if brokersStillHaveTimeToElect {
+		return noKnownControllerProblem
 	}
 	return NoController
 }
 
-// classifyControllerByBacklog is classifyController for a cluster whose /controller znode looks normal.
+// classifyControllerByBacklog returns the problem of a cluster whose /controller znode looks normal.
 func (c *knownCluster) classifyControllerByBacklog() Kind {
 	backlog := c.znodes.Backlog()
-	manualEdit := backlog.ControllerEdited() // whether somebody has overwritten /controller
-	_, controllersKeepFailing := backlog.ControllerLoop()
+	editVerdict := backlog.ControllerEdited() // on whether somebody has overwritten /controller
 
 	switch {
-	case manualEdit == state.RoleEdited:
+	case editVerdict == state.RoleEdited:
 		return ControllerZnodeEdited
-	case c.znodes.LostWatch() != "":
+	case c.znodes.LostWatch() != "": // a znode that it watches was deleted and recreated
 		return ControllerWatchLost
 	case backlog.ControllerStopped():
 		return ControllerNotDraining
-	case backlog.Tasks(state.Neglected) != nil: // it has ignored a broker's death or return
+	case backlog.Tasks(state.Neglected) != nil:
 		return ControllerNotReacting
-	case controllersKeepFailing:
+	case c.controllersKeepResigning():
 		return ControllerNotAnswering
-	case manualEdit == state.RoleMaybeEdited: // a mere suspicion comes last
+	case editVerdict == state.RoleMaybeEdited: // a mere suspicion comes last
 		return ControllerZnodeEdited
 	}
-	return ""
+	return noKnownControllerProblem
 }
 
-// Patience returns the reason, if any, that the controller has a grace period before kstate judges the
-// cluster. A takeover is one such reason.
-func (c *knownCluster) Patience() state.Patience {
-	// If every controller fails at startup, the grace period would restart with each election.
-	if len(c.facts.StartupBlockers) > 0 {
-		return state.NoPatience
-	}
-	return c.znodes.Backlog().Patience()
-}
-
-// ControllerLoopCaveat returns a caveat for the advice to wait for a new controller, or "" if no new
-// controller is in its grace period. The caveat tells the operator how to notice that controllers keep
-// failing, in which case waiting would never end.
-func (c *knownCluster) ControllerLoopCaveat() string {
-	controller := c.controllerStatus()
-	if !c.znodes.Backlog().HasInheritedWork() || controller.Epoch < 0 || c.isOwnController(controller.ID) {
-		return ""
-	}
-	return fmt.Sprintf("if the controller epoch has risen above %d by the next check, read broker %d's %s instead",
-		controller.Epoch, controller.ID, controllerLog)
+// controllersKeepResigning reports whether several controllers in a row have left the same work undone.
+func (c *knownCluster) controllersKeepResigning() bool {
+	_, found := c.znodes.Backlog().ControllerLoop()
+	return found
 }
 
 // idleControllerRootCause returns the ID of the root cause (see Finding.Because) for work that the controller
