@@ -1,10 +1,12 @@
 package audit
 
 import (
+	"fmt"
 	"testing"
 	"time"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/diagnose/rules"
 	"kstate/internal/testkit/texttest"
 )
 
@@ -67,4 +69,22 @@ func TestRestartWarnsWhileAnInSyncReplicaIsNotElected(t *testing.T) {
 	text := commandText(t, unelectedCluster().snapshotAfter(time.Hour), "why partition t-0")
 
 	texttest.CheckInOrder(t, text, "move the controller", "restart broker 2", "so it may have stopped")
+}
+
+// The remedies of a group of findings are chosen by its first, so the two causes must not share a group.
+func TestOfflinePartitionsWithDifferentCausesGetTheirOwnRemedies(t *testing.T) {
+	c := unelectedCluster()
+	c.setTopic("v", replicas(4), noLeader, isr(4)) // broker 4 is down
+	withDirOfT0Failed(c)
+
+	result := runAudit(t, c.snapshotAfter(time.Hour))
+
+	wantRemedy := map[string]string{"t-0": "log directory", "v-0": "start broker 4"}
+	for _, f := range result.Findings {
+		if f.Is(rules.OfflinePartition) {
+			texttest.CheckInOrder(t, fmt.Sprint(f.Remedies), wantRemedy[f.Partition])
+			delete(wantRemedy, f.Partition)
+		}
+	}
+	wantEqual(t, "offline partitions without a finding", len(wantRemedy), 0)
 }

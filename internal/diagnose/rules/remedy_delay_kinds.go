@@ -98,7 +98,10 @@ func (rp *remedyPlanner) GroupForRemedies(findings []*finding.Finding) (groups [
 // mayHaveDelays reports whether the cluster has a failed log directory, a possibly half-deleted topic
 // or a late task. Checking that is cheaper than calling delayOf on every finding.
 func (rp *remedyPlanner) mayHaveDelays() bool {
-	anyDirFailed := slices.ContainsFunc(rp.view.Live(), rp.hasUnidentifiedFailedDir)
+	anyDirFailed := slices.ContainsFunc(rp.view.Live(), func(id int32) bool {
+		response := rp.answer(id)
+		return rp.hasUnidentifiedFailedDir(id) || (response != nil && response.HasFailedDir())
+	})
 	anyHalfDeleted := len(rp.halfDeleted()) > 0 || len(rp.doubtfulOutages()) > 0
 	anyTaskLate := len(rp.tasksWithStatus(state.Blocked, state.Overdue)) > 0
 	return anyDirFailed || anyHalfDeleted || anyTaskLate
