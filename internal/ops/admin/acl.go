@@ -1,7 +1,6 @@
 package admin
 
 import (
-	"context"
 	"fmt"
 	"slices"
 	"strings"
@@ -18,106 +17,115 @@ import (
 //
 // An ACL is a list of grants, each of which has a scheme, an ID and permissions. As in zkCli, a
 // permission is written as the first letter of create, delete, read, write or admin.
+//
+// A sensitive znode is one that may hold passwords. It is protected more strictly than the others.
 
-// aclFor chooses the ACL of a new znode and returns it as text. If the ACL is a copy, aclFor records
-// the template in Plan.ACLs.
-func (d *draft) aclFor(path string) string {
-	template, grants := d.aclTemplate(path)
-	if !isProtectedACL(grants) {
-		return d.defaultACL(path)
+// The default ACLs. The scheme "auth" stands for the identity that creates the znode.
+const (
+	aclOpenToAnyone     = "world:anyone:cdrwa"
+	aclReadableByAnyone = "auth::cdrwa, world:anyone:r"
+	aclCreatorOnly      = "auth::cdrwa"
+)
+
+// planACL chooses the ACL of a new znode, warns of its risks, and returns it as text. If the ACL is a
+// copy, the plan records the template to copy it from.
+func (d *draft) planACL(path string) string {
+	settings := &d.planner.Settings
+	ancestor := d.nearestExistingAncestor(path)
+	if why := settings.explainDenial(d.readACL(ancestor), "create"); why != "" {
+		d.warnOnce("%s", why)
+	}
+
+	template := d.aclTemplate(path, ancestor)
+	templateACL := d.readACL(template)
+	if !isProtectedACL(templateACL) {
+		if warning := settings.defaultACLWarning(); warning != "" {
+			d.warnOnce("%s", warning)
+		}
+		return settings.defaultACL(path)
 	}
 
 	if d.plan.ACLs == nil {
 		d.plan.ACLs = map[string]string{}
 	}
 	d.plan.ACLs[path] = template
-
-	// The world gets no access to a znode that may hold passwords (see zkwatch.Conn.DoCopyingACLs).
-	if znode.IsSensitivePath(path) {
-		grants = slices.DeleteFunc(slices.Clone(grants), func(g zkwatch.Grant) bool { return g.Scheme == "world" })
-	}
-	return aclText(grants)
+	return aclText(aclCopiedTo(path, templateACL))
 }
 
-// aclTemplate returns the template for a new znode, and the template's ACL. Normally that is the
-// nearest existing ancestor. It warns if kstate is known to lack permission to create znodes there.
-func (d *draft) aclTemplate(path string) (template string, grants []zkwatch.Grant) {
+// nearestExistingAncestor returns the nearest ancestor of path that the plan doesn't create.
+func (d *draft) nearestExistingAncestor(path string) string {
 	ancestor := znode.ParentPath(path)
 	for hasOp(d.plan, model.OpCreate, ancestor) {
 		ancestor = znode.ParentPath(ancestor)
 	}
-	grants = d.readACL(ancestor)
-	if why := d.planner.Settings.explainDenial(grants, "create"); why != "" {
-		d.warnOnce("%s", why)
-	}
-	if isProtectedACL(grants) {
-		return ancestor, grants
+	return ancestor
+}
+
+// aclTemplate returns the path of the template for a new znode. That is its nearest existing ancestor,
+// unless the ancestor is open and the new znode should not be.
+func (d *draft) aclTemplate(path, ancestor string) string {
+	if isProtectedACL(d.readACL(ancestor)) {
+		return ancestor
 	}
 
-	// With zookeeper.set.acl, the brokers protect the znodes that they create. An open ancestor is
-	// older than that setting, so /controller is a better template. A znode that may hold passwords
-	// always prefers /controller, in case the brokers have the setting and kstate doesn't know it.
-	setACL, _ := d.planner.Settings.Broker.Switch(config.SetACL)
-	needsProtection := setACL || znode.IsSensitivePath(path)
+	// The ancestor may be older than the cluster's protection. The current controller has created
+	// /controller, so that znode has the ACL that the brokers use today.
+	needsProtection := d.planner.Settings.protectsNewZnodes() || znode.IsSensitivePath(path)
 	if needsProtection && !d.get(znode.ControllerPath).Missing {
-		return znode.ControllerPath, d.readACL(znode.ControllerPath)
+		return znode.ControllerPath
 	}
-	return ancestor, grants
+	return ancestor
 }
 
-// defaultACL returns the ACL of a new znode whose template is open, and warns of its risks. With
-// zookeeper.set.acl, only the creator may change the znode (see zkwatch.Options.SetACL).
-func (d *draft) defaultACL(path string) string {
-	settings := &d.planner.Settings
-	isAuthenticated := settings.IsAuthenticated
-	setACL, _ := settings.Broker.Switch(config.SetACL)
-
-	if !setACL {
-		// The brokers may have the setting after all, if kstate knows only part of their config.
-		if isAuthenticated && !settings.Broker.Complete() {
-			d.warnOnce("anyone will be able to change the znodes that kstate creates; " +
-				"if the brokers use zookeeper.set.acl, pass --override zookeeper.set.acl=true")
-		}
-		return "world:anyone:cdrwa"
-	}
-
-	if isAuthenticated {
-		d.warnOnce("only kstate's identity will be able to change the new znodes, " +
-			"so the brokers must authenticate to ZooKeeper with the same identity")
-	} else {
-		d.warnOnce("ZooKeeper will reject this: %s", whyCreatorACLIsInvalid)
-	}
+// aclCopiedTo returns the part of a template's ACL that the znode at path gets (see zkwatch.Conn.DoCopyingACLs).
+func aclCopiedTo(path string, templateACL []zkwatch.Grant) []zkwatch.Grant {
 	if znode.IsSensitivePath(path) {
-		return "auth::cdrwa"
+		return slices.DeleteFunc(slices.Clone(templateACL), isGrantToAnyone)
 	}
-	return "auth::cdrwa, world:anyone:r"
+	return templateACL
 }
 
-// readACL reads the ACL of a znode. Like the draft's other reads, it stores a failure in d.err.
-func (d *draft) readACL(path string) []zkwatch.Grant {
-	if d.err != nil {
-		return nil
-	}
-	if grants, isCached := d.cachedGrants[path]; isCached {
-		return grants
-	}
+// protectsNewZnodes reports whether the brokers are known to have zookeeper.set.acl=true.
+func (s *Settings) protectsNewZnodes() bool {
+	isOn, _ := s.Broker.Switch(config.SetACL)
+	return isOn
+}
 
-	grants, err := d.planner.Source.Grants(context.Background(), path)
-	if err != nil {
-		d.err = &ReadError{Path: path, Code: model.CodeConnectionLoss}
+// defaultACL returns the ACL of a new znode whose template is open (see zkwatch.Options.SetACL).
+func (s *Settings) defaultACL(path string) string {
+	switch {
+	case !s.protectsNewZnodes():
+		return aclOpenToAnyone
+	case znode.IsSensitivePath(path):
+		return aclCreatorOnly
+	default:
+		return aclReadableByAnyone
 	}
-	if d.cachedGrants == nil {
-		d.cachedGrants = map[string][]zkwatch.Grant{}
+}
+
+// defaultACLWarning returns the risk of creating a znode with the default ACL, or "" if none is known.
+func (s *Settings) defaultACLWarning() string {
+	switch {
+	case s.protectsNewZnodes() && s.IsAuthenticated:
+		return "only kstate's identity will be able to change the new znodes, " +
+			"so the brokers must authenticate to ZooKeeper with the same identity"
+	case s.protectsNewZnodes():
+		return "ZooKeeper will reject this: " + whyCreatorACLIsInvalid
+	case s.IsAuthenticated && !s.Broker.Complete(): // the setting may be among the unknown ones
+		return "anyone will be able to change the znodes that kstate creates; " +
+			"if the brokers use zookeeper.set.acl, pass --override zookeeper.set.acl=true"
+	default:
+		return ""
 	}
-	d.cachedGrants[path] = grants
-	return grants
 }
 
 // isProtectedACL reports whether an ACL restricts who may create children.
 func isProtectedACL(grants []zkwatch.Grant) bool {
-	letsAnyoneCreate := func(g zkwatch.Grant) bool { return g.Scheme == "world" && strings.Contains(g.Perms, "c") }
+	letsAnyoneCreate := func(g zkwatch.Grant) bool { return isGrantToAnyone(g) && strings.Contains(g.Perms, "c") }
 	return len(grants) > 0 && !slices.ContainsFunc(grants, letsAnyoneCreate)
 }
+
+func isGrantToAnyone(g zkwatch.Grant) bool { return g.Scheme == "world" }
 
 // aclText formats an ACL for zkCli, as in "sasl:kafka:cdrwa, world:anyone:r".
 func aclText(grants []zkwatch.Grant) string {

@@ -16,13 +16,13 @@ import (
 // from the cluster's current state, so the plan's Writes and Request show only the start of the change.
 //
 // A broker that the controller can't reach looks healthy until it fails to take over a partition. So
-// a broker that is to lead several partitions first gets only one, as a canary. That change is called
-// a proof, and the proofs run in batches of their own before all the others.
+// a broker that is to lead several partitions first gets only one, as a canary. The canaries run in
+// batches of their own, before the regular batches.
 
 // batches holds a plan's elections and replica reorders, split into batches.
 type batches struct {
-	list         [][]command.LeaderChange
-	proofBatches int // how many batches at the start of list hold proofs; usually 0 or 1
+	list             [][]command.LeaderChange // the canary batches, then the regular ones
+	canaryBatchCount int                      // usually 0 or 1
 
 	via           string                 // how requests reach the controller, such as viaZooKeeper
 	pause         time.Duration          // between two batches
@@ -35,8 +35,14 @@ type batches struct {
 // the new view and a plan for any leader changes that are still needed.
 type remainingFunc func(*draft) (*model.View, *command.LeaderPlan)
 
-// isLarge reports whether the changes would need several batches even without the proofs.
-func (b *batches) isLarge() bool { return len(b.list)-b.proofBatches > 1 }
+func (b *batches) canaryBatches() [][]command.LeaderChange { return b.list[:b.canaryBatchCount] }
+
+func (b *batches) regularBatches() [][]command.LeaderChange { return b.list[b.canaryBatchCount:] }
+
+func (b *batches) hasSeveralRegularBatches() bool { return len(b.regularBatches()) > 1 }
+
+// changesLeaders reports whether the plan has elections or replica reorders.
+func (p *Plan) changesLeaders() bool { return p.batches != nil }
 
 // planBatches adds changes of leaders and replica orders to the plan, or refuses the plan if they
 // can't be requested. The cluster must come from the draft's latest read, d.lastSurvey.
@@ -49,35 +55,28 @@ func (d *draft) planBatches(
 			len(simulated))
 	}
 
-	d.checkBatchRequestsSupported(changes, via)
-	if via == viaZooKeeper {
-		d.checkBatchZnodesFree(changes)
-	}
+	d.checkBatchesRequestable(changes, via)
 	if d.refused() {
 		return
 	}
 
-	proofBatches, otherBatches := d.splitIntoBatches(cluster, changes)
+	canaryBatches, regularBatches := d.planner.splitIntoBatches(cluster, changes)
 	b := &batches{
-		list:          append(proofBatches, otherBatches...),
-		proofBatches:  len(proofBatches),
-		via:           via,
-		pause:         d.planner.Pace.Pause,
-		releases:      cluster.Releases,
-		simulated:     simulated,
-		findRemaining: findRemaining,
+		list:             append(canaryBatches, regularBatches...),
+		canaryBatchCount: len(canaryBatches),
+		via:              via,
+		pause:            d.planner.Pace.Pause,
+		releases:         cluster.Releases,
+		simulated:        simulated,
+		findRemaining:    findRemaining,
 	}
-	d.recordLeaderChangeEffects(changes)
-	d.warnOfBetterLogs(changes)
-	d.planFirstBatch(cluster, b)
 	d.plan.batches = b
 	d.plan.Topics = topicsOf(partitionsOfChanges(simulated))
-	d.plan.Follow = "replica order and leaders until the controller has finished" // what kstate will watch
+	d.recordLeaderChangeEffects(changes)
 
-	d.describeBatches(b, changes)
-	if b.isLarge() {
-		d.warnOfUncheckableLeaders(cluster.View, changes)
-	}
+	d.warnOfBetterLogs(changes)
+	d.planFirstBatch(cluster, b)
+	d.describeBatches(cluster.View, b, changes)
 }
 
 // changesToSimulate chooses the changes to test on a copy. A simulated reorder takes as long as a
@@ -88,7 +87,7 @@ func (d *draft) changesToSimulate(changes []command.LeaderChange) []command.Lead
 		return changes
 	}
 
-	const sampleSize = leaders.ReorderBatch // not counting the unusual changes after these
+	const sampleSize = leaders.ReorderBatch // as many as fit in one batch, plus any later unusual changes
 	mayFailController := setOf(whatif.SuspectTopics(d.lastSurvey.cluster))
 	var sample []command.LeaderChange
 	for i, c := range changes {
@@ -100,25 +99,28 @@ func (d *draft) changesToSimulate(changes []command.LeaderChange) []command.Lead
 	return sample
 }
 
-// splitIntoBatches returns the batches of proofs, and the batches of all other changes.
-func (d *draft) splitIntoBatches(
+// splitIntoBatches divides the changes into canary batches and regular batches.
+func (p *Planner) splitIntoBatches(
 	cluster leaders.Cluster, changes []command.LeaderChange,
-) (proofBatches, otherBatches [][]command.LeaderChange) {
-	// kstate's own controller shows which brokers it reaches, so it needs no proofs.
-	var proofs []command.LeaderChange
-	if kstateIsController := d.planner.canAbandon; !kstateIsController {
-		proofs, changes = cluster.SplitOffProofs(changes)
+) (canaryBatches, regularBatches [][]command.LeaderChange) {
+	size := p.Pace.BatchSize
+	if p.plansForOwnController() { // it shows which brokers it reaches, so it needs no canaries
+		return nil, leaders.Batches(changes, size)
 	}
 
-	size := d.planner.Pace.BatchSize
-	return leaders.Batches(proofs, size), leaders.Batches(changes, size)
+	canaries, others := cluster.SplitOffProofs(changes)
+	return leaders.Batches(canaries, size), leaders.Batches(others, size)
 }
+
+// plansForOwnController reports whether kstate itself is the controller, which alone can abandon a change.
+func (p *Planner) plansForOwnController() bool { return p.canAbandon }
 
 // recordLeaderChangeEffects records the predicted consequences of the changes, which must still hold
 // right before the write.
 func (d *draft) recordLeaderChangeEffects(changes []command.LeaderChange) {
 	for _, c := range changes {
-		d.plan.effects.topics[c.Topic] = d.lastSurvey.topicZnodes[c.Topic].Stat.Czxid // differs if it is recreated
+		czxid := d.lastSurvey.topicZnodes[c.Topic].Stat.Czxid // a recreated topic has another
+		d.plan.effects.topics[c.Topic] = czxid
 		d.plan.effects.partitions[c.TopicPartition] = effect{
 			from:         c.From,
 			to:           c.To,
@@ -128,8 +130,8 @@ func (d *draft) recordLeaderChangeEffects(changes []command.LeaderChange) {
 	}
 }
 
-// planFirstBatch adds the first batch to the plan, for the operator to see. It adds all of the
-// batch's requests, but only its first write, because a plan has only one transaction.
+// planFirstBatch adds the steps of the first batch to the plan, for the operator to see. It stops after a
+// step that is requested by writing a znode, because a plan has only one transaction.
 func (d *draft) planFirstBatch(cluster leaders.Cluster, b *batches) {
 	rollout := leaders.NewRollout(d.plan.What, b.list)
 	if reorders := rollout.ToReorder(cluster); len(reorders) > 0 {
@@ -137,33 +139,37 @@ func (d *draft) planFirstBatch(cluster leaders.Cluster, b *batches) {
 	}
 
 	for _, strategy := range leaders.Elections {
-		partitions := partitionsToElect(b.list[0], strategy)
-		if len(partitions) > 0 && len(d.plan.Writes) == 0 {
+		if len(d.plan.Writes) > 0 {
+			return // the previous step has taken the transaction
+		}
+		if partitions := partitionsToElect(b.list[0], strategy); len(partitions) > 0 {
 			d.requestElection(strategy, partitions, b.via)
 		}
 	}
 }
 
-// describeBatches adds notes that tell the operator in which order the changes will run.
-func (d *draft) describeBatches(b *batches, changes []command.LeaderChange) {
+// describeBatches tells the operator in which order the changes will run, and what kstate will watch.
+func (d *draft) describeBatches(v *model.View, b *batches, changes []command.LeaderChange) {
+	d.plan.Follow = "replica order and leaders until the controller has finished"
 	if leaders.Reorders(changes) && leaders.Elects(changes) {
 		d.addRoutineNote("the elections will run once the controller has changed the order")
 	}
-	if b.proofBatches > 0 {
-		d.describeProofs(slices.Concat(b.list[:b.proofBatches]...))
+	if canaries := slices.Concat(b.canaryBatches()...); len(canaries) > 0 {
+		d.describeCanaries(canaries)
 	}
-	if b.isLarge() {
-		batchSize := len(b.list[b.proofBatches]) // the first batch after the proofs is a full one
+	if b.hasSeveralRegularBatches() {
+		fullBatch := b.regularBatches()[0]
 		d.addRoutineNote("this is the first of %d batches of up to %s, %v apart. Before each one, "+
 			"kstate skips partitions that have changed and stops if the cluster's health has degraded",
-			len(b.list), text.Plural(batchSize, "partition"), b.pause)
+			len(b.list), text.Plural(len(fullBatch), "partition"), b.pause)
+		d.warnOfUnmonitoredBrokers(v, changes)
 	}
 }
 
-// describeProofs adds a note that says why the first batch is so small.
-func (d *draft) describeProofs(proofs []command.LeaderChange) {
-	partitions := text.FirstOf(partitionsOfChanges(proofs), maxListed, ", ")
-	if brokersResponded := d.planner.queried != nil; brokersResponded {
+// describeCanaries adds a note that says why the first batch is so small.
+func (d *draft) describeCanaries(canaries []command.LeaderChange) {
+	partitions := text.FirstOf(partitionsOfChanges(canaries), maxListed, ", ")
+	if d.planner.hasBrokerResponses() {
 		d.addRoutineNote("kstate will start with %s, and go on once the new leaders have taken over", partitions)
 	} else {
 		d.addNote("kstate will start with %s, and go on without knowing whether the new leaders take over", partitions)

@@ -10,8 +10,8 @@ import (
 )
 
 // Between two batches, a batchRun compares the cluster with its state before the first batch, and
-// stops if its health has degraded. A large change monitors every partition, and any other change
-// only its own.
+// stops if its health has degraded. A run with several regular batches monitors every partition, and
+// any other run only its own.
 
 const (
 	// maxPartitionsAlwaysRead is the size up to which a cluster is read in full after every batch.
@@ -57,7 +57,7 @@ func (r *batchRun) readForHealthCheck(lastBatch []command.LeaderChange) (*model.
 func (r *batchRun) readMonitoredPartitions() (*model.View, error) {
 	start := time.Now()
 	d := r.newStepDraft()
-	if !r.batches.isLarge() {
+	if !r.batches.hasSeveralRegularBatches() {
 		view := d.surveyPartitions(partitionsOfChanges(r.plan.Leaders.Changes)).View
 		return view, d.failure()
 	}

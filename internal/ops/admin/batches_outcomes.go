@@ -53,7 +53,7 @@ func (r *batchRun) trackUnconfirmedLeaders(outcomes []ElectionOutcome) {
 		verified[o.TopicPartition] = o.Verified
 	}
 
-	isProofBatch := r.rollout.Progress().Batch < r.batches.proofBatches
+	isProofBatch := r.rollout.Progress().Batch < r.batches.canaryBatchCount
 	brokersResponded := r.planner.queried != nil // if not, the plan has already said that nothing is confirmed
 	for _, change := range r.rollout.Batch() {
 		switch {

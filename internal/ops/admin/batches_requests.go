@@ -17,6 +17,14 @@ import (
 // If via is viaZooKeeper, each is requested by creating a znode under /admin. Otherwise it is a Kafka
 // request to the controller.
 
+// checkBatchesRequestable refuses the plan if the changes can't be requested on the given route.
+func (d *draft) checkBatchesRequestable(changes []command.LeaderChange, via string) {
+	d.checkBatchRequestsSupported(changes, via)
+	if via == viaZooKeeper {
+		d.checkBatchZnodesFree(changes)
+	}
+}
+
 // checkBatchRequestsSupported refuses the plan if the controller is too old for the Kafka requests
 // that the changes need. The refusal reads "Kafka before 2.4 has no request to reorder replicas, ...".
 func (d *draft) checkBatchRequestsSupported(changes []command.LeaderChange, via string) {

@@ -213,7 +213,7 @@ func (r *batchRun) report(state, text string) {
 		State:             state,
 		Text:              text,
 		Batches:           r.rollout.Progress(),
-		hasSeveralBatches: r.batches.isLarge(),
+		hasSeveralBatches: r.batches.hasSeveralRegularBatches(),
 	})
 }
 

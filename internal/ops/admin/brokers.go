@@ -15,13 +15,16 @@ import (
 // ZooKeeper doesn't show everything, for example that a broker hangs or has lost a log directory. Unless
 // the operator forbids it, kstate therefore queries the brokers before each plan (see queries.go). This file
 // holds the checks and warnings that use their responses. Without responses, a check passes.
-//
-// Planner.queried is the cluster's state including those responses, or nil if there are none.
-// Planner.queryFailure says why responses are missing, and its field Total means that no broker responded.
+
+// hasBrokerResponses reports whether the current plan can use the brokers' responses, which are in p.queried.
+func (p *Planner) hasBrokerResponses() bool { return p.queried != nil }
+
+// allBrokerQueriesFailed reports whether kstate has tried to query the brokers, and learned nothing from any.
+func (p *Planner) allBrokerQueriesFailed() bool { return p.queryFailure.Total }
 
 // brokerResponses returns the brokers' responses for the current plan, which may be empty.
 func (p *Planner) brokerResponses() state.BrokerAnswers {
-	if p.queried == nil {
+	if !p.hasBrokerResponses() {
 		return state.BrokerAnswers{}
 	}
 	return p.queried.BrokerAnswers()
@@ -30,25 +33,29 @@ func (p *Planner) brokerResponses() state.BrokerAnswers {
 // warnOfUnhealthyBrokers warns of the brokers that couldn't be queried, and of those that would fail to do
 // their part in any change.
 func (d *draft) warnOfUnhealthyBrokers() {
-	if failure := d.planner.queryFailure; failure.Total {
-		d.warn("this plan rests on the znodes alone, because %s", failure)
-	} else if failure.Why != "" {
-		d.warn("%s", failure) // only some brokers have responded
+	p := d.planner
+	switch {
+	case p.allBrokerQueriesFailed():
+		d.warn("this plan rests on the znodes alone, because %s", p.queryFailure)
+	case p.queryFailure.Why != "": // only some have failed
+		d.warn("%s", p.queryFailure)
 	}
 
-	cluster := d.planner.queried
-	if cluster == nil {
-		return
+	for _, id := range p.brokerResponses().IDs() {
+		d.warnIfBrokerUnhealthy(p.queried, id)
 	}
-	for _, id := range cluster.BrokerAnswers().IDs() {
-		fitness := cluster.MayLead(id) // its Why is a clause that names the broker and its problem
-		isSilentController := cluster.Condition(id) == state.BrokerSilent && id == cluster.Controller().ID
-		switch {
-		case isSilentController:
-			d.warn("%s, and it is the controller. See: kstate why controller", fitness.Why)
-		case fitness.Objection() != "":
-			d.warn("%s. See: kstate why broker %d", fitness.Why, id)
-		}
+}
+
+// warnIfBrokerUnhealthy warns of a silent controller, or of a broker with a defect that rules it out as a leader.
+func (d *draft) warnIfBrokerUnhealthy(cluster *state.Cluster, id int32) {
+	fitness := cluster.MayLead(id)
+	hasDefect := fitness.Objection() != ""
+	isSilentController := cluster.Condition(id) == state.BrokerSilent && id == cluster.Controller().ID
+	switch {
+	case isSilentController:
+		d.warn("%s, and it is the controller. See: kstate why controller", fitness.Why)
+	case hasDefect:
+		d.warn("%s. See: kstate why broker %d", fitness.Why, id)
 	}
 }
 
@@ -61,8 +68,7 @@ var ErrBrokersUnchecked = errors.New("the brokers could not be queried, so a hun
 func (c *Operation) checkBrokersWereQueried() error {
 	reassignment := &c.plan.reassignment
 	choosesReplicas := len(reassignment.partitions) > 0 && !reassignment.onlyCancels
-	choosesLeaders := c.plan.batches != nil
-	if (choosesReplicas || choosesLeaders) && c.admin.Planner.queryFailure.Total {
+	if (choosesReplicas || c.plan.changesLeaders()) && c.admin.Planner.allBrokerQueriesFailed() {
 		return source.Unknown(fmt.Errorf("nothing was written: %w", ErrBrokersUnchecked))
 	}
 	return nil
@@ -83,7 +89,7 @@ func (d *draft) checkPreferredLeader(tp model.TopicPartition, replicas []int32, 
 
 // leaderObjection returns why a replica must not become the leader, or "" if no reason is known.
 func (d *draft) leaderObjection(tp model.TopicPartition, broker int32) string {
-	if d.planner.queried == nil {
+	if !d.planner.hasBrokerResponses() {
 		return ""
 	}
 	return d.planner.queried.ReplicaMayLead(tp, broker).Objection()
@@ -92,57 +98,55 @@ func (d *draft) leaderObjection(tp model.TopicPartition, broker int32) string {
 // addNoteOnUncheckedLeaders notes that the new leaders are unchecked, if kstate didn't try to query the brokers.
 // If it tried and failed, warnOfUnhealthyBrokers says so.
 func (d *draft) addNoteOnUncheckedLeaders() {
-	notAttempted := d.planner.queried == nil && !d.planner.queryFailure.Total
-	if notAttempted {
-		// The note ends with "brokers were not queried (--ask-brokers)".
+	triedToQuery := d.planner.hasBrokerResponses() || d.planner.allBrokerQueriesFailed()
+	if !triedToQuery {
 		d.addNote("ZooKeeper does not show whether the new leaders can lead; %s", state.NotAsked)
 	}
 }
 
-// warnOfUncheckableLeaders warns of the live new leaders that haven't responded. A change that runs in
-// several batches can't check them between two batches either.
-func (d *draft) warnOfUncheckableLeaders(v *model.View, changes []command.LeaderChange) {
-	if d.planner.queryFailure.Total {
+// warnOfUnmonitoredBrokers warns of the live new leaders that haven't responded, because kstate won't be able
+// to monitor them between two batches.
+func (d *draft) warnOfUnmonitoredBrokers(v *model.View, changes []command.LeaderChange) {
+	if d.planner.allBrokerQueriesFailed() {
 		return // warnOfUnhealthyBrokers reports that no broker has responded
 	}
 
 	responses := d.planner.brokerResponses()
-	newLeaders := leaders.Targets(changes)
-	var unchecked []int32
-	for _, id := range newLeaders {
+	var unmonitored []int32
+	for _, id := range leaders.Targets(changes) {
 		if v.IsLive(id) && !responses.HasAnswered(id) {
-			unchecked = append(unchecked, id)
+			unmonitored = append(unmonitored, id)
 		}
 	}
-	if len(unchecked) > 0 {
+	if len(unmonitored) > 0 {
 		d.warn("kstate can't query %s between batches (--ask-brokers). "+
 			"A broker that dies or hangs in the meantime can still be elected until ZooKeeper shows it as down or "+
-			"out of sync", model.NameBrokers(unchecked))
+			"out of sync", model.NameBrokers(unmonitored))
 	}
 }
 
 // addNoteOnBypassedAuthorization notes what a write to ZooKeeper bypasses, if the brokers may enforce anything.
 func (d *draft) addNoteOnBypassedAuthorization() {
-	if d.brokersMayHaveAuthorizerOrPolicy() {
+	if !d.planner.rulesOutAuthorizerAndPolicy() {
 		d.addNote("kstate writes directly to ZooKeeper, which bypasses the brokers' policies and Kafka's ACLs")
 	}
 }
 
-// brokersMayHaveAuthorizerOrPolicy reports true unless the brokers are known to have neither.
-func (d *draft) brokersMayHaveAuthorizerOrPolicy() bool {
-	settings := d.planner.Settings.Broker
+// rulesOutAuthorizerAndPolicy reports whether the brokers are known to have neither an authorizer nor a policy.
+func (p *Planner) rulesOutAuthorizerAndPolicy() bool {
+	settings := p.Settings.Broker
 	if config.HasGuards(settings.Texts()) {
-		return true // the known settings name one
+		return false // the known settings name one
 	}
 
-	responses := d.planner.brokerResponses()
-	if len(responses.Brokers) == 0 {
-		return !settings.Complete() // an unknown setting may name one
+	responses := p.brokerResponses().Brokers
+	if len(responses) == 0 {
+		return settings.Complete() // otherwise an unknown setting may name one
 	}
-	for _, id := range responses.IDs() {
-		if hasNeither := responses.Brokers[id].Unguarded; !hasNeither {
-			return true
+	for _, response := range responses {
+		if !response.Unguarded {
+			return false
 		}
 	}
-	return false
+	return true
 }

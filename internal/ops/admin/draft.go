@@ -127,7 +127,7 @@ func (d *draft) checkController() {
 
 // create plans a new znode. Its parents must exist or be planned.
 func (d *draft) create(path string, data []byte) {
-	acl := d.aclFor(path)
+	acl := d.planACL(path)
 	d.plan.Writes = append(d.plan.Writes, command.PlannedWrite{
 		Op:     model.Op{Kind: model.OpCreate, Path: path, Data: data},
 		Before: model.Znode{Path: path, Missing: true},

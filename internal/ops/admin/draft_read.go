@@ -2,6 +2,7 @@ package admin
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"maps"
 	"slices"
@@ -217,4 +218,24 @@ func (d *draft) releases() model.ReleaseRange {
 
 	inferred := state.Infer(maps.All(dataByPath))
 	return inferred.With(d.planner.Settings.Broker).Releases()
+}
+
+// readACL reads the ACL of a znode. Like the draft's other reads, it stores a failure in d.err.
+func (d *draft) readACL(path string) []zkwatch.Grant {
+	if d.err != nil {
+		return nil
+	}
+	if grants, isCached := d.cachedGrants[path]; isCached {
+		return grants
+	}
+
+	grants, err := d.planner.Source.Grants(context.Background(), path)
+	if err != nil {
+		d.err = &ReadError{Path: path, Code: model.CodeConnectionLoss}
+	}
+	if d.cachedGrants == nil {
+		d.cachedGrants = map[string][]zkwatch.Grant{}
+	}
+	d.cachedGrants[path] = grants
+	return grants
 }
