@@ -7,10 +7,8 @@ import (
 	"kstate/model"
 )
 
-// An Abandonment is the operator's attempt to cancel changes that are under way, by withdrawing their
-// requests from ZooKeeper. It is pending until Settle records whether ZooKeeper has confirmed that.
-//
-// It implements error so that it can be the cause with which a batch run's context is cancelled.
+// An Abandonment is the operator's attempt to give up changes that are under way. It is pending until
+// Settle records whether ZooKeeper has confirmed the withdrawal of their requests.
 type Abandonment struct {
 	once      sync.Once
 	settled   chan struct{} // closed by Settle
@@ -22,22 +20,22 @@ type Abandonment struct {
 //
 // Call Abandon before the withdrawal, and Settle after it: the affected operations wait until then.
 func (a *Administrator) Abandon(w model.Withdrawal, stopsBatches bool) *Abandonment {
-	attempt := &Abandonment{settled: make(chan struct{})}
+	abandonment := &Abandonment{settled: make(chan struct{})}
 	if run := a.dashboard.lastRun.Load(); run != nil && stopsBatches {
-		run.stop(attempt)
+		run.stop(&runAbandonedError{abandonment: abandonment})
 	}
 
-	for key := range a.dashboard.unfinished.Range {
-		if op := key.(*Operation); op.plan.isAffectedByWithdrawal(w) {
-			op.abandonment.Store(attempt)
+	for op := range a.dashboard.unfinishedOperations {
+		if withdrawsRequestOf(w, op.plan) {
+			op.abandonment.Store(abandonment)
 		}
 	}
-	return attempt
+	return abandonment
 }
 
-// isAffectedByWithdrawal reports whether w withdraws the request for any of the plan's topics.
-func (p *Plan) isAffectedByWithdrawal(w model.Withdrawal) bool {
-	if deletesTopics := p.Erases; deletesTopics {
+// withdrawsRequestOf reports whether w withdraws the request for any of the plan's topics.
+func withdrawsRequestOf(w model.Withdrawal, p *Plan) bool {
+	if p.Erases { // the plan deletes its topics
 		return slices.ContainsFunc(w.Deletions, func(topic string) bool { return slices.Contains(p.Topics, topic) })
 	}
 
@@ -50,38 +48,44 @@ func (p *Plan) isAffectedByWithdrawal(w model.Withdrawal) bool {
 }
 
 // Settle records whether ZooKeeper confirmed the withdrawal. Calls after the first have no effect.
-func (x *Abandonment) Settle(confirmed bool) {
-	x.once.Do(func() {
-		x.confirmed = confirmed
-		close(x.settled)
+func (ab *Abandonment) Settle(confirmed bool) {
+	ab.once.Do(func() {
+		ab.confirmed = confirmed
+		close(ab.settled)
 	})
 }
 
 // await blocks until Settle is called, and reports whether the withdrawal was confirmed.
-func (x *Abandonment) await() (confirmed bool) {
-	<-x.settled
-	return x.confirmed
+func (ab *Abandonment) await() (confirmed bool) {
+	<-ab.settled
+	return ab.confirmed
 }
 
-// progress describes a pending or confirmed withdrawal. It returns nil if x is nil or the attempt
-// has failed, in which case the znodes show what becomes of the change.
-func (x *Abandonment) progress() *Progress {
-	if x == nil {
+// progress describes a pending or confirmed withdrawal. It returns nil if ab is nil or has failed, in
+// which case the znodes show what becomes of the change.
+func (ab *Abandonment) progress() *Progress {
+	switch {
+	case ab == nil:
+		return nil
+	case !isChannelClosed(ab.settled):
+		return new(withdrawalPending)
+	case ab.confirmed:
+		return new(withdrawalConfirmed)
+	default:
 		return nil
 	}
-
-	select {
-	case <-x.settled:
-		if !x.confirmed {
-			return nil
-		}
-		return &Progress{State: "abandoned", Result: Refused, Text: "the request was withdrawn"}
-	default:
-		return &Progress{State: "withdrawing", Text: "ZooKeeper has not confirmed this yet"}
-	}
 }
 
-// Error describes an attempt that ZooKeeper has not confirmed.
-func (*Abandonment) Error() string {
-	return "stopped, but kstate can't tell whether the request was withdrawn"
-}
+// The progress of a change that the operator abandons. Refused is the result of any change that somebody undid.
+var (
+	withdrawalPending   = Progress{State: "withdrawing", Text: "ZooKeeper has not confirmed this yet"}
+	withdrawalConfirmed = Progress{State: "abandoned", Result: Refused, Text: "the request was withdrawn"}
+)
+
+// unconfirmedWithdrawalText describes an Abandonment that was settled without ZooKeeper's confirmation.
+const unconfirmedWithdrawalText = "stopped, but kstate can't tell whether the request was withdrawn"
+
+// A runAbandonedError is the cause with which Abandon stops a batch run.
+type runAbandonedError struct{ abandonment *Abandonment }
+
+func (*runAbandonedError) Error() string { return "the run was abandoned" }

@@ -87,7 +87,7 @@ func (d *draft) changesToSimulate(changes []command.LeaderChange) []command.Lead
 		return changes
 	}
 
-	const sampleSize = leaders.ReorderBatch // as many as fit in one batch, plus any later unusual changes
+	const sampleSize = leaders.ReorderBatch // one batch; later changes are added only if unusual
 	mayFailController := setOf(whatif.SuspectTopics(d.lastSurvey.cluster))
 	var sample []command.LeaderChange
 	for i, c := range changes {

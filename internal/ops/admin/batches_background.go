@@ -14,7 +14,7 @@ import (
 // A backgroundRun tracks a batchRun that the dashboard started. The run has its own goroutine, so
 // that the dashboard stays responsive and can poll or stop it.
 type backgroundRun struct {
-	stop            context.CancelCauseFunc // the cause is an *Abandonment if the request is being withdrawn, else nil
+	stop            context.CancelCauseFunc // the cause is a *runAbandonedError, or nil for a plain stop
 	electsUncleanly bool                    // the run includes an unclean election
 
 	done chan struct{} // closed when the run has ended
@@ -25,31 +25,31 @@ type backgroundRun struct {
 }
 
 // startBatches starts the plan's batches in the background. It returns as soon as the first step
-// has been written, or the run has ended without one. The string is a message for the operator.
-func (c *Operation) startBatches() (string, error) {
+// has been written, or the run has ended without one.
+func (c *Operation) startBatches() (message string, err error) {
 	ctx, stop := context.WithCancelCause(c.admin.Ctx)
 	bg := &backgroundRun{stop: stop, electsUncleanly: c.plan.Leaders.LosesRecords(), done: make(chan struct{})}
 	firstWrite := make(chan struct{})
-	runner := c.newRun(ctx, RunOptions{
+	run := c.newRun(ctx, RunOptions{
 		Timeout: c.admin.dashboardStepTimeout(),
 		Wrote:   func() { close(firstWrite) },
 		Report:  bg.setProgress,
 	})
-	bg.progress = Progress{State: "running", Text: awaitingControllerText, Batches: runner.rollout.Progress()}
+	bg.progress = Progress{State: runInProgress.state, Text: awaitingControllerText, Batches: run.rollout.Progress()}
 	c.background = bg
 	c.admin.dashboard.lastRun.Store(bg)
 
 	go func() {
 		defer stop(nil)
 		defer close(bg.done)
-		_, bg.err = runner.run()
+		_, bg.err = run.run()
 	}()
 
 	select {
 	case <-firstWrite:
 	case <-bg.done:
 		// An error after the first write is left for poll to report.
-		if !runner.wrote && bg.err != nil {
+		if bg.err != nil && !isChannelClosed(firstWrite) {
 			return "", bg.err
 		}
 	}
@@ -58,56 +58,66 @@ func (c *Operation) startBatches() (string, error) {
 	return "requested", nil
 }
 
-func (b *backgroundRun) setProgress(p Progress) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	b.progress = p
+func (bg *backgroundRun) setProgress(p Progress) {
+	bg.mu.Lock()
+	defer bg.mu.Unlock()
+	bg.progress = p
 }
 
-func (b *backgroundRun) lastProgress() Progress {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	return b.progress
+func (bg *backgroundRun) lastProgress() Progress {
+	bg.mu.Lock()
+	defer bg.mu.Unlock()
+	return bg.progress
 }
 
-func (b *backgroundRun) isOver() bool {
+func (bg *backgroundRun) isOver() bool { return isChannelClosed(bg.done) }
+
+func isChannelClosed(ch <-chan struct{}) bool {
 	select {
-	case <-b.done:
+	case <-ch:
 		return true
 	default:
 		return false
 	}
 }
 
-// poll implements Operation.Poll for a batch run. The line shows the run's progress or, once it has
-// failed, its error.
-func (b *backgroundRun) poll(now time.Time) (state string, line command.PlanLine, done bool) {
-	done = b.isOver() // checked first, so that a finished run shows its final progress
-	last := b.lastProgress()
-	if failed := done && b.err != nil; !failed {
-		return last.State, command.PlanLine{At: now.UnixMilli(), Level: model.Info, Text: last.summary()}, done
+// poll implements Operation.Poll for a batch run.
+func (bg *backgroundRun) poll(now time.Time) (state string, line command.PlanLine, done bool) {
+	done = bg.isOver() // checked first, so that a finished run shows its final progress
+	last := bg.lastProgress()
+	line = command.PlanLine{At: now.UnixMilli(), Level: model.Info, Text: last.summary()}
+	if done {
+		line.Level, line.Text = bg.finalMessage()
 	}
+	return last.State, line, done
+}
 
-	message := b.err.Error()
-	if commands := last.GiveBackCommands; commands != nil {
-		message = fmt.Sprintf("%s. To give the leadership back: %s", message, strings.Join(commands, "; "))
+// finalMessage tells the operator how the run has ended. The run must be over.
+func (bg *backgroundRun) finalMessage() (model.Level, string) {
+	last := bg.lastProgress()
+	switch {
+	case bg.err == nil:
+		return model.Info, last.summary()
+	case len(last.GiveBackCommands) == 0:
+		return model.Warn, bg.err.Error()
+	default:
+		commands := strings.Join(last.GiveBackCommands, "; ")
+		return model.Warn, fmt.Sprintf("%v. To give the leadership back: %s", bg.err, commands)
 	}
-	return last.State, command.PlanLine{At: now.UnixMilli(), Level: model.Warn, Text: message}, done
 }
 
 // Batches returns the progress of the dashboard's most recent batch run, or nil if there has been none.
 func (a *Administrator) Batches() *command.BatchProgress {
-	run := a.dashboard.lastRun.Load()
-	if run == nil {
+	bg := a.dashboard.lastRun.Load()
+	if bg == nil {
 		return nil
 	}
 
-	_, line, done := run.poll(time.Now())
-	progress := *run.lastProgress().Batches // a copy, because other callers share the original
+	done := bg.isOver()
+	progress := *bg.lastProgress().Batches // a copy, because other callers share the original
 	progress.Over = done
 	if done {
-		progress.Result = line.Text
-		progress.Level = line.Level
+		progress.Level, progress.Result = bg.finalMessage()
 	}
 	return &progress
 }
@@ -115,16 +125,16 @@ func (a *Administrator) Batches() *command.BatchProgress {
 // StopBatches tells the batch run in progress to stop after its current batch, and reports whether
 // there is such a run. It doesn't wait for the run to end.
 func (a *Administrator) StopBatches() bool {
-	run := a.dashboard.lastRun.Load()
-	if run == nil || run.isOver() {
+	bg := a.dashboard.activeRun()
+	if bg == nil {
 		return false
 	}
-	run.stop(nil)
+	bg.stop(nil)
 	return true
 }
 
 // ElectsUncleanly reports whether a batch run is in progress and includes an unclean election.
 func (a *Administrator) ElectsUncleanly() bool {
-	run := a.dashboard.lastRun.Load()
-	return run != nil && run.electsUncleanly && !run.isOver()
+	bg := a.dashboard.activeRun()
+	return bg != nil && bg.electsUncleanly
 }

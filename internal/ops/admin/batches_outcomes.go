@@ -1,6 +1,8 @@
 package admin
 
 import (
+	"time"
+
 	"kstate/internal/diagnose/leaders"
 	"kstate/internal/kafka/client"
 	"kstate/model"
@@ -14,29 +16,41 @@ type batchRunResults struct {
 	unconfirmedLeaders []int32                 // see trackUnconfirmedLeaders
 }
 
-// recordOutcomes records the outcomes of the current batch's elections. It asks the new leaders whether
-// they lead, and drops a partition from the batch if its leader refuses or doesn't respond.
-func (r *batchRun) recordOutcomes(v *model.View) {
-	const noElection model.Strategy = 0
-	var outcomes []ElectionOutcome
-	timeout := newLeaderTimeout // how long the new leaders may take to learn of their elections
-	for _, change := range r.rollout.Batch() {
-		if change.Election != noElection {
-			outcomes = append(outcomes, r.outcomeOf(v, &change))
-		}
-		if change.Reorders() {
-			timeout += timeoutPerReorder
-		}
-	}
+// recordOutcomes adds the elections of the current batch to the run's results, given the state after them.
+func (r *batchRun) recordOutcomes(after *model.View, batch []command.LeaderChange) {
+	outcomes := r.verifiedOutcomes(after, batch)
+	r.results.elections = append(r.results.elections, outcomes...)
+	r.trackUnconfirmedLeaders(batch, outcomes)
 
-	r.admin.verifyLeaders(r.workCtx, r.planner.brokerResponses(), outcomes, timeout) // updates outcomes
+	// The znodes show these partitions as planned, so the rollout would count them as done.
 	for _, o := range outcomes {
 		if o.leaderFailedToTakeOver() {
 			r.rollout.Drop(o.TopicPartition, o.Why)
 		}
 	}
-	r.results.elections = append(r.results.elections, outcomes...)
-	r.trackUnconfirmedLeaders(outcomes)
+}
+
+// verifiedOutcomes returns the outcomes of the batch's elections according to the znodes, corrected by what
+// the new leaders say.
+func (r *batchRun) verifiedOutcomes(after *model.View, batch []command.LeaderChange) (outcomes []ElectionOutcome) {
+	for _, change := range batch {
+		if hasElection := change.Election != 0; hasElection {
+			outcomes = append(outcomes, r.outcomeOf(after, &change))
+		}
+	}
+	r.admin.verifyLeaders(r.workCtx, r.planner.brokerResponses(), outcomes, leaderTakeoverTimeout(batch))
+	return outcomes
+}
+
+// leaderTakeoverTimeout returns how long the new leaders of a batch may take to learn of their elections.
+func leaderTakeoverTimeout(batch []command.LeaderChange) time.Duration {
+	timeout := newLeaderTimeout
+	for _, change := range batch {
+		if change.Reorders() {
+			timeout += timeoutPerReorder
+		}
+	}
+	return timeout
 }
 
 // leaderFailedToTakeOver reports whether the elected leader refuses to lead, or has stopped responding.
@@ -45,28 +59,29 @@ func (o *ElectionOutcome) leaderFailedToTakeOver() bool {
 }
 
 // trackUnconfirmedLeaders updates the list of unconfirmed leaders with the current batch's outcomes.
-// A run begins with proof batches, which try each new leader on one partition. A leader that isn't
-// verified there stays on the list until it is verified for another partition.
-func (r *batchRun) trackUnconfirmedLeaders(outcomes []ElectionOutcome) {
+// A new leader joins the list if it isn't verified for its canary, the single partition that it
+// gets first. It leaves the list once it is verified for another partition.
+func (r *batchRun) trackUnconfirmedLeaders(batch []command.LeaderChange, outcomes []ElectionOutcome) {
 	verified := map[model.TopicPartition]bool{}
 	for _, o := range outcomes {
 		verified[o.TopicPartition] = o.Verified
 	}
 
-	isProofBatch := r.rollout.Progress().Batch < r.batches.canaryBatchCount
-	brokersResponded := r.planner.queried != nil // if not, the plan has already said that nothing is confirmed
-	for _, change := range r.rollout.Batch() {
+	batchIndex := r.rollout.Progress().Batch
+	isCanaryBatch := batchIndex < r.batches.canaryBatchCount
+	promisedVerification := r.planner.hasBrokerResponses() // otherwise the plan has said that there will be none
+	for _, change := range batch {
 		switch {
 		case verified[change.TopicPartition]:
 			r.results.unconfirmedLeaders = model.Without(r.results.unconfirmedLeaders, []int32{change.Leader})
-		case isProofBatch && brokersResponded:
+		case isCanaryBatch && promisedVerification:
 			r.results.unconfirmedLeaders = append(r.results.unconfirmedLeaders, change.Leader)
 		}
 	}
 }
 
-// changedSincePlan is the ElectionOutcome.Error of a partition that was left out of its batch.
-const changedSincePlan = "CHANGED_SINCE_PLAN"
+// codeChangedSincePlan is the ElectionOutcome.Error of a partition that was left out of its batch.
+const codeChangedSincePlan = "CHANGED_SINCE_PLAN"
 
 // outcomeOf returns the result of a partition's election. The znodes decide whether it succeeded,
 // because a controller whose metadata cache is late responds with REQUEST_TIMED_OUT even though it
@@ -79,31 +94,32 @@ func (r *batchRun) outcomeOf(v *model.View, change *command.LeaderChange) Electi
 		o.ISR = l.ISR
 	}
 	if why := r.rollout.Dropped(tp); why != "" {
-		o.Error = changedSincePlan
+		o.Error = codeChangedSincePlan
 		o.Why = why
 		return o
 	}
 
-	responseError := r.electionResults[tp].Error
-	whyFailed := leaders.Missed(v, change)
-	if whyFailed == "" {
-		if responseError == model.ErrRequestTimedOut {
-			o.Why = "according to the state znode; the controller did not respond in time"
-		}
-		return o
-	}
-
-	// Use the controller's error if there is one. Otherwise use the error that a request would have got.
-	o.Why = whyFailed
-	switch {
-	case responseError != model.ErrNone:
-		o.Error = responseError.String()
-	case len(v.Assignment(tp).Replicas) == 0:
-		o.Error = model.ErrUnknownTopicOrPartition.String()
-	case change.Election == model.PreferredStrategy:
-		o.Error = model.ErrPreferredLeaderNotAvailable.String()
-	default:
-		o.Error = model.ErrEligibleLeadersNotAvailable.String()
+	response := r.electionResults[tp].Error
+	if whyFailed := leaders.Missed(v, change); whyFailed != "" {
+		o.Error = failedElectionError(v, change, response).String()
+		o.Why = whyFailed
+	} else if response == model.ErrRequestTimedOut {
+		o.Why = "according to the state znode; the controller did not respond in time"
 	}
 	return o
+}
+
+// failedElectionError returns the error in the controller's response if there is one. Otherwise it returns
+// the error that a request would have got.
+func failedElectionError(v *model.View, change *command.LeaderChange, response model.KafkaError) model.KafkaError {
+	switch {
+	case response != model.ErrNone:
+		return response
+	case len(v.Assignment(change.TopicPartition).Replicas) == 0:
+		return model.ErrUnknownTopicOrPartition
+	case change.Election == model.PreferredStrategy:
+		return model.ErrPreferredLeaderNotAvailable
+	default:
+		return model.ErrEligibleLeadersNotAvailable
+	}
 }

@@ -4,66 +4,85 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
 	"kstate/internal/cluster/source"
 	"kstate/internal/diagnose/leaders"
 	"kstate/model"
-	"kstate/model/command"
-	"kstate/model/finding"
 )
 
 // This file builds the final report of a batchRun. Its texts embed the rollout's summary, such as
 // "3 of 4 partitions elected; not t-1: broker 2 is down".
 
+// A runStatus is a pair of Progress.State and Progress.Result that a batchRun can report.
+type runStatus struct {
+	state  string
+	result Result
+}
+
+var (
+	runDone      = runStatus{"done", Done}
+	runAbandoned = runStatus{"abandoned", Refused} // the operator has withdrawn its request
+
+	// The run has fallen short of its goal.
+	runPartlyDone     = runStatus{"partly", Partly}
+	runChangedNothing = runStatus{"refused", Partly} // its batches are finished, but no partition is as planned
+	runStopped        = runStatus{"stopped", Partly} // the operator or an error has cut it short
+
+	// The result is not known.
+	runInProgress     = runStatus{"running", Open}
+	runNotAwaited     = runStatus{"requested", Open} // kstate doesn't wait for its last step
+	runStoppedInDoubt = runStatus{"stopped", Open}   // an error has left the outcome of a step unknown
+)
+
 // A runEnding says how a batchRun has ended.
 type runEnding struct {
-	state  string // for Progress.State
-	result Result
+	status runStatus
 	text   string
 	err    error // for the caller of the run; nil if it has succeeded
 }
 
-// failedRunEnding returns the ending of a run that has not reached its goal. The text is also its error.
-func failedRunEnding(state, text string) runEnding {
-	return runEnding{state: state, result: Partly, text: text, err: errors.New(text)}
+// failedRunEnding returns an ending whose text is also its error.
+func failedRunEnding(status runStatus, text string) runEnding {
+	return runEnding{status: status, text: text, err: errors.New(text)}
 }
 
-// conclude returns the run's final report and the error for the operator, given the error of runBatches.
-func (r *batchRun) conclude(runErr error) (*Progress, error) {
-	// The batches aren't in partition order, because they begin with one partition for each new leader.
+// doubtfulRunEnding is like failedRunEnding, but its error says that the outcome is unknown.
+func doubtfulRunEnding(status runStatus, text string) runEnding {
+	return runEnding{status: status, text: text, err: source.Unknown(errors.New(text))}
+}
+
+// finalReport returns the last progress update of a run.
+func (r *batchRun) finalReport(ending runEnding) *Progress {
 	pending := r.rollout.Pending()
 	slices.SortFunc(pending, model.TopicPartition.Compare)
-	slices.SortFunc(r.results.elections, func(a, b ElectionOutcome) int { return a.Compare(b.TopicPartition) })
+	batchProgress := r.rollout.Progress()
+	batchProgress.Over = true
 
-	counts := r.rollout.Progress()
-	counts.Over = true
-
-	ending := r.ending(runErr)
 	return &Progress{
-		State:            ending.state,
+		State:            ending.status.state,
 		Text:             ending.text,
-		Result:           ending.result,
+		Result:           ending.status.result,
 		Elections:        r.results.elections,
 		Denied:           r.results.rejectedReorders,
 		Missed:           r.rollout.Misses(),
 		Pending:          pending,
-		Batches:          counts,
+		Batches:          batchProgress,
 		GiveBackCommands: r.giveBackCommands(),
-	}, ending.err
+	}
 }
 
+// ending says how the run has ended, given the error of runBatches.
 func (r *batchRun) ending(runErr error) runEnding {
-	if abandonment, ok := errors.AsType[*Abandonment](context.Cause(r.stopCtx)); ok {
-		return r.endAbandoned(abandonment)
+	if cause, ok := errors.AsType[*runAbandonedError](context.Cause(r.stopCtx)); ok {
+		return r.endAbandoned(cause.abandonment)
 	}
 
 	switch {
 	case runErr == nil:
 		return r.endCompleted()
-	case errors.Is(runErr, errNotFollowed):
+	case errors.Is(runErr, errSkipFinalWait):
 		return r.endWithoutWaiting()
 	case errors.Is(runErr, errUnfinished):
 		return r.endUnfinished(runErr)
@@ -76,56 +95,53 @@ func (r *batchRun) ending(runErr error) runEnding {
 // withdrawal is known.
 func (r *batchRun) endAbandoned(abandonment *Abandonment) runEnding {
 	if confirmed := abandonment.await(); !confirmed {
-		text := fmt.Sprintf("%v; %s", abandonment, r.rollout.Text())
-		return runEnding{state: "partly", result: Partly, text: text, err: source.Unknown(errors.New(text))}
+		return doubtfulRunEnding(runPartlyDone, unconfirmedWithdrawalText+"; "+r.rollout.Text())
 	}
-
-	text := r.rollout.Abandoned()
-	return runEnding{state: "abandoned", result: Refused, text: text, err: errors.New(text)}
+	return failedRunEnding(runAbandoned, r.rollout.Abandoned())
 }
 
-// endCompleted ends a run that has finished all its batches. If it has reached its goal, the file with
-// the previous replica order is marked as finished.
+// endCompleted ends a run that has finished all its batches.
 func (r *batchRun) endCompleted() runEnding {
-	shortfall := leaders.Shortfall(r.plan.Leaders) // why the plan itself falls short of the goal, or ""
-	takeoverErr := findFailedLeaders(r.results.elections)
-
-	var text string
-	if takeoverErr == nil {
-		text = joinReportClauses(r.rollout.Text(), shortfall, r.unconfirmedLeadersClause())
-	} else {
-		summary := joinReportClauses(r.rollout.Text(takeoverErr.partitions...), shortfall)
-		text = takeoverErr.explain("The run ended with " + summary)
+	failed := findFailedLeaders(r.results.elections)
+	text := r.completionText(failed)
+	changedPartitions := r.rollout.Done()
+	switch {
+	case !r.fallsShort():
+		return runEnding{status: runDone, text: text}
+	case changedPartitions == 0 && failed == nil:
+		return failedRunEnding(runChangedNothing, text)
+	default:
+		return failedRunEnding(runPartlyDone, text)
 	}
-
-	if len(r.rollout.Misses()) > 0 || shortfall != "" {
-		if changedNothing := r.rollout.Done() == 0 && takeoverErr == nil; changedNothing {
-			return failedRunEnding("refused", text)
-		}
-		return failedRunEnding("partly", text)
-	}
-
-	var err error
-	if file := r.plan.election.orderFile; file != nil {
-		err = file.Finish()
-	}
-	return runEnding{state: "done", result: Done, text: text, err: err}
 }
 
-// endWithoutWaiting ends a run with a timeout of 0, which has written its last step but doesn't wait
-// for it. The new leaders of any earlier batches have not failed to take over, or it would have stopped.
+// completionText summarizes a run that has finished all its batches. It begins with the failed leaders, if any.
+func (r *batchRun) completionText(failed *failedLeadersError) string {
+	shortfall := leaders.Shortfall(r.plan.Leaders)
+	if failed == nil {
+		return joinReportClauses(r.rollout.Text(), shortfall, r.unconfirmedLeadersClause())
+	}
+	summary := joinReportClauses(r.rollout.Text(failed.partitions...), shortfall)
+	return failed.explain("The run ended with " + summary)
+}
+
+// fallsShort reports whether a partition has not ended up as planned, or the plan itself omits part of the goal.
+func (r *batchRun) fallsShort() bool {
+	return len(r.rollout.Misses()) > 0 || leaders.Shortfall(r.plan.Leaders) != ""
+}
+
+// endWithoutWaiting ends a run with a timeout of 0, which has written its last step.
 func (r *batchRun) endWithoutWaiting() runEnding {
 	summary := notFollowedText
 	if finishedBatches := r.rollout.Progress().Batch; finishedBatches > 0 {
 		summary = fmt.Sprintf("%s; the rest is %s", r.rollout.Text(), notFollowedText)
 	}
-	shortfall := leaders.Shortfall(r.plan.Leaders)
-	text := joinReportClauses(summary, shortfall, r.unconfirmedLeadersClause())
+	text := joinReportClauses(summary, leaders.Shortfall(r.plan.Leaders), r.unconfirmedLeadersClause())
 
-	if len(r.rollout.Misses()) > 0 || shortfall != "" {
-		return failedRunEnding("partly", text)
+	if r.fallsShort() {
+		return failedRunEnding(runPartlyDone, text)
 	}
-	return runEnding{state: "requested", result: Open, text: text}
+	return runEnding{status: runNotAwaited, text: text}
 }
 
 // endUnfinished ends a run that has given up waiting for a step, which the controller may still finish.
@@ -138,27 +154,27 @@ func (r *batchRun) endUnfinished(runErr error) runEnding {
 	} else {
 		err = fmt.Errorf("written, but not finished within %v: %s", r.stepTimeout(), text)
 	}
-	return runEnding{state: "running", result: Open, text: text, err: source.Unknown(err)}
+	return runEnding{status: runInProgress, text: text, err: source.Unknown(err)}
 }
 
 // endStopped ends a run that the operator or an error has cut short.
 func (r *batchRun) endStopped(runErr error) runEnding {
 	if errors.Is(runErr, errInterrupted) {
-		return failedRunEnding("stopped", r.rollout.Interrupted())
+		return failedRunEnding(runStopped, r.rollout.Interrupted())
 	}
 
-	if takeoverErr, ok := errors.AsType[*failedLeadersError](runErr); ok {
-		counts := r.rollout.Progress()
+	if failed, ok := errors.AsType[*failedLeadersError](runErr); ok {
+		finishedBatches := r.rollout.Progress().Batch
 		howFar := fmt.Sprintf("The run stopped after %d of %d batches, with %s",
-			counts.Batch, counts.Of, r.rollout.Text(takeoverErr.partitions...))
-		return failedRunEnding("stopped", takeoverErr.explain(howFar))
+			finishedBatches, len(r.batches.list), r.rollout.Text(failed.partitions...))
+		return failedRunEnding(runStopped, failed.explain(howFar))
 	}
 
 	text := r.rollout.Stopped(runErr.Error())
 	if _, outcomeIsUnknown := errors.AsType[*source.UnknownError](runErr); outcomeIsUnknown {
-		return runEnding{state: "stopped", result: Open, text: text, err: source.Unknown(errors.New(text))}
+		return doubtfulRunEnding(runStoppedInDoubt, text)
 	}
-	return failedRunEnding("stopped", text)
+	return failedRunEnding(runStopped, text)
 }
 
 // unconfirmedLeadersClause names the new leaders that got more partitions although kstate could not
@@ -174,32 +190,4 @@ func (r *batchRun) unconfirmedLeadersClause() string {
 // joinReportClauses joins the clauses that aren't empty with semicolons.
 func joinReportClauses(clauses ...string) string {
 	return strings.Join(slices.DeleteFunc(clauses, func(clause string) bool { return clause == "" }), "; ")
-}
-
-// giveBackCommands returns a command for each new leader that has failed to take over, which moves those
-// partitions away from it again. It leaves out unclean elections and partitions that had no leader before.
-func (r *batchRun) giveBackCommands() (commands []string) {
-	takeoverFailed := map[model.TopicPartition]bool{}
-	for _, o := range r.results.elections {
-		takeoverFailed[o.TopicPartition] = o.leaderFailedToTakeOver()
-	}
-
-	byNewLeader := map[int32][]command.LeaderChange{}
-	for _, change := range slices.Concat(r.batches.list...) {
-		canGiveBack := change.OldLeader != model.NoLeader && !change.Unclean
-		if takeoverFailed[change.TopicPartition] && canGiveBack {
-			byNewLeader[change.Leader] = append(byNewLeader[change.Leader], change)
-		}
-	}
-
-	for _, id := range slices.Sorted(maps.Keys(byNewLeader)) {
-		if len(byNewLeader[id]) > 1 {
-			commands = append(commands, fmt.Sprintf("kstate elect drain --broker %d", id))
-			continue
-		}
-		change := byNewLeader[id][0]
-		commands = append(commands, fmt.Sprintf("kstate elect run --leader %d --topic %s --partition %d",
-			change.OldLeader, finding.QuoteTopic(change.Topic), change.Partition))
-	}
-	return commands
 }

@@ -1,24 +1,18 @@
 package admin
 
 import (
-	"cmp"
 	"context"
 	"errors"
-	"fmt"
+	"slices"
 	"time"
 
-	"kstate/internal/cluster/source"
 	"kstate/internal/diagnose/leaders"
 	"kstate/model"
 	"kstate/model/command"
 )
 
-const (
-	// defaultStepTimeout is how long the controller may take for a step, unless the operator sets a timeout.
-	defaultStepTimeout = time.Minute
-	// stopGrace is how long the current batch may still take once the operator has asked to stop.
-	stopGrace = 30 * time.Second
-)
+// stopGrace is how long the current batch may still take once the operator has asked to stop.
+const stopGrace = 30 * time.Second
 
 // A batchRun executes a plan's batches of replica reorders and elections, one after another. Between
 // two batches, it pauses and checks that the cluster's health hasn't degraded. Each write or request
@@ -34,7 +28,7 @@ type batchRun struct {
 	opt     RunOptions
 
 	stopCtx context.Context // cancelled when the operator wants no more batches
-	workCtx context.Context // cancelled when kstate stops waiting for the current batch
+	workCtx context.Context // cancelled a grace period later, to give up on the current batch; set by run
 
 	// The progress so far.
 	rollout         *leaders.Rollout                              // the current batch and each partition's result
@@ -45,21 +39,8 @@ type batchRun struct {
 	health healthCheck
 }
 
-// These errors tell conclude why a run has ended early.
-var (
-	// errUnfinished means that kstate has given up waiting for a step.
-	errUnfinished = errors.New("the controller has not finished")
-	// errNotFollowed means that the last step is written, and kstate doesn't wait because the timeout is 0.
-	errNotFollowed = errors.New("not followed")
-	// errInterrupted means that the operator has stopped the run between two batches.
-	errInterrupted = errors.New("interrupted")
-)
-
-// isPlainElection reports whether the plan only elects leaders, unlike a balance, a drain or a reorder.
-func isPlainElection(plan *command.LeaderPlan) bool {
-	const noGoal command.LeaderGoal = 0
-	return plan.Command.Goal == noGoal && !leaders.Reorders(plan.Changes)
-}
+// errInterrupted means that the operator has stopped the run between two batches.
+var errInterrupted = errors.New("interrupted")
 
 // newRun returns a run of the operation's batches. Cancelling stopCtx stops it after the current batch.
 func (c *Operation) newRun(stopCtx context.Context, opt RunOptions) *batchRun {
@@ -78,6 +59,12 @@ func (c *Operation) newRun(stopCtx context.Context, opt RunOptions) *batchRun {
 	}
 }
 
+// isPlainElection reports whether the plan only elects leaders, unlike a balance, a drain or a reorder.
+func isPlainElection(plan *command.LeaderPlan) bool {
+	hasGoal := plan.Command.Goal != 0
+	return !hasGoal && !leaders.Reorders(plan.Changes)
+}
+
 // run executes the batches and returns the final report. The report is nil if the run failed before
 // it wrote anything, or if it has succeeded so far but doesn't wait for its last step.
 func (r *batchRun) run() (*Progress, error) {
@@ -86,31 +73,50 @@ func (r *batchRun) run() (*Progress, error) {
 		return nil, err
 	}
 
-	// workCtx is cancelled a grace period after stopCtx.
-	grace := r.gracePeriod()
-	workCtx, cancelWork := context.WithCancel(context.WithoutCancel(r.stopCtx))
-	defer cancelWork()
-	unregister := context.AfterFunc(r.stopCtx, func() { time.AfterFunc(grace, cancelWork) })
-	defer unregister()
+	workCtx, release := withGracePeriod(r.stopCtx, r.gracePeriod())
+	defer release()
 	r.workCtx = workCtx
 
-	runErr := r.runBatches()
-	if runErr != nil && !r.wrote {
-		return nil, runErr
+	err := r.runBatches()
+	if err != nil && !r.wrote {
+		return nil, err
 	}
-	report, err := r.conclude(runErr)
-	r.opt.Report(*report)
 
-	if leftRunning := report.Result == Open && err == nil; leftRunning {
+	// The canaries come first, so the batches aren't in partition order.
+	slices.SortFunc(r.results.elections, func(a, b ElectionOutcome) int { return a.Compare(b.TopicPartition) })
+	return r.conclude(r.ending(err))
+}
+
+// conclude publishes the run's ending to the order file, the caller and the audit log. It returns the results of run.
+func (r *batchRun) conclude(ending runEnding) (*Progress, error) {
+	err := ending.err
+	if file := r.plan.election.orderFile; file != nil && ending.status == runDone {
+		err = file.Finish()
+	}
+
+	report := r.finalReport(ending)
+	r.opt.Report(*report)
+	if ending.status == runNotAwaited {
 		return nil, nil // the audit log gets no end, because kstate hasn't seen one
 	}
-	if r.wrote {
+
+	if r.wrote { // otherwise the audit log has no record of this run
 		err = errors.Join(err, r.admin.recordEnd(&r.plan.Plan, report.summary()))
 	}
 	return report, err
 }
 
-// gracePeriod returns how long the current batch may still take once the operator has asked to stop.
+// withGracePeriod returns a context that is cancelled a grace period after parent, or as soon as release is called.
+func withGracePeriod(parent context.Context, grace time.Duration) (ctx context.Context, release func()) {
+	ctx, cancel := context.WithCancel(context.WithoutCancel(parent))
+	unregister := context.AfterFunc(parent, func() { time.AfterFunc(grace, cancel) })
+	return ctx, func() {
+		unregister()
+		cancel()
+	}
+}
+
+// gracePeriod returns stopGrace, or 0 if the run has nothing to finish after a stop.
 func (r *batchRun) gracePeriod() time.Duration {
 	if len(r.batches.list) == 1 && !leaders.Reorders(r.batches.list[0]) {
 		return 0 // nothing follows the first write of a single batch without reorders
@@ -126,31 +132,38 @@ func (r *batchRun) runBatches() (err error) {
 		}
 	}
 
-	for {
-		batch := r.rollout.Batch()
-		if err := r.runCurrentBatch(); err != nil {
-			return err
-		}
-		if wasLast := r.rollout.Batch() == nil; wasLast {
-			return r.recordRemaining()
+	for i, batch := range r.batches.list {
+		if i > 0 {
+			if err := r.pauseAfter(r.batches.list[i-1]); err != nil {
+				return err
+			}
 		}
 
-		r.report("running", r.rollout.Text())
-		if takeoverErr := findFailedLeaders(r.results.elections); takeoverErr != nil {
-			return takeoverErr // a new leader has failed to take over, so don't give it more
-		}
-
-		select {
-		case <-r.stopCtx.Done():
-		case <-time.After(r.batches.pause):
-		}
-		if r.stopCtx.Err() != nil {
-			return errInterrupted
-		}
-		if err := r.checkHealth(batch); err != nil {
+		after, err := r.runBatch(batch)
+		if err != nil {
 			return err
 		}
+		r.recordOutcomes(after, batch)
+		r.rollout.EndBatch(after)
 	}
+	return r.recordRemaining()
+}
+
+// pauseAfter waits between two batches. It returns an error if the run must not go on with the next one.
+func (r *batchRun) pauseAfter(finished []command.LeaderChange) error {
+	r.reportRunning(r.rollout.Text())
+	if failed := findFailedLeaders(r.results.elections); failed != nil {
+		return failed // a new leader has failed to take over, so don't give it more
+	}
+
+	select {
+	case <-r.stopCtx.Done():
+	case <-time.After(r.batches.pause):
+	}
+	if r.stopCtx.Err() != nil {
+		return errInterrupted
+	}
+	return r.checkHealth(finished)
 }
 
 // recordRemaining rereads the cluster after the last batch, and records in the rollout what is still
@@ -170,52 +183,12 @@ func (r *batchRun) recordRemaining() error {
 	return nil
 }
 
-// newStepDraft begins the plan of one step, and checks that no KRaft controller has taken over. The step
-// has the number of the whole plan, so that the audit log links their records.
-func (r *batchRun) newStepDraft() *draft {
-	step := &Plan{effects: newEffects()}
-	step.Plan = command.Plan{
-		Number:    r.plan.Number,
-		What:      r.plan.What,
-		Source:    r.plan.Source,
-		Context:   r.plan.Context,
-		ClusterID: r.plan.ClusterID,
-	}
-	if !r.wrote {
-		step.Expect = r.plan.Expect // the audit log gets it once, for all the steps
-	}
-	if len(r.batches.list) > 1 {
-		finished := r.rollout.Progress().Batch
-		step.What = fmt.Sprintf("%s (batch %d of %d)", r.plan.What, finished+1, len(r.batches.list))
-	}
-
-	// Sync with ZooKeeper's leader, so that the step's reads are current.
-	d := &draft{planner: r.planner, plan: step, cachedReleases: &r.batches.releases}
-	d.err = syncZooKeeper(context.WithoutCancel(r.workCtx), r.admin.Conn)
-	d.checkController()
-	return d
-}
-
-// failure returns the failed read or check that prevents a step, or nil.
-func (d *draft) failure() error {
-	if d.err != nil {
-		return source.Unknown(d.err)
-	}
-	if why := d.plan.Refused(); why != "" {
-		return errors.New(why)
-	}
-	return nil
-}
-
-// report sends a progress update to the caller of the run.
-func (r *batchRun) report(state, text string) {
+// reportRunning sends a progress update to the caller of the run.
+func (r *batchRun) reportRunning(text string) {
 	r.opt.Report(Progress{
-		State:             state,
+		State:             runInProgress.state,
 		Text:              text,
 		Batches:           r.rollout.Progress(),
 		hasSeveralBatches: r.batches.hasSeveralRegularBatches(),
 	})
 }
-
-// stepTimeout returns how long to wait for one step.
-func (r *batchRun) stepTimeout() time.Duration { return cmp.Or(r.opt.Timeout, defaultStepTimeout) }

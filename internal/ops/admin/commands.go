@@ -13,37 +13,52 @@ import (
 
 // The dashboard asks for a change with a command.Command. This file turns each kind of command into an
 // Operation, and chooses its route: a znode in ZooKeeper, a request to the cluster's controller, or a
-// request to kstate's own controller. Administrator.Engine is that controller, or nil if there is none.
+// request to kstate's own controller. An Operation changes nothing until the operator confirms it.
 
-// Plan prepares an operation for a dashboard command. It doesn't change the cluster.
+// Plan prepares an operation for a dashboard command.
 func (a *Administrator) Plan(c command.Command) (observe.Operation, error) {
-	op, err := a.prepareCommand(c)
-	switch { // "a" is the dashboard's key for querying the brokers
-	case errors.Is(err, ErrBrokersNotQueried):
-		return nil, fmt.Errorf("%w; close this and press a to query them", err)
-	case errors.Is(err, ErrLoginOnlyReads):
-		return nil, fmt.Errorf("%w. To allow it, close this and press a twice", err)
-	case err != nil:
-		return nil, err
+	op, err := a.operationFor(c)
+	if err != nil {
+		return nil, withQueryKeyHint(err)
 	}
 
-	changesLeaders := op.plan.batches != nil
-	lastRun := a.dashboard.lastRun.Load()
-	if changesLeaders && lastRun != nil && !lastRun.isOver() {
-		op.plan.refuseAndClear("no other leader change is in progress",
-			"leaders are already being moved; wait for that to finish or stop it")
-	}
-
-	// If the same change is already running, the plan has nothing to write. The dashboard tracks only what
-	// it has written itself, so it would show that as "nothing to do". Refuse the plan instead.
-	if UnderWay(op.Plan()) {
-		reason := op.plan.Nothing
-		op.plan.refuseAndClear("the change was not requested before", reason)
-	}
+	a.refuseSecondBatchRun(op.plan)
+	refuseRepeatedChange(op.plan)
 	return op, nil
 }
 
-func (a *Administrator) prepareCommand(c command.Command) (*Operation, error) {
+// withQueryKeyHint adds to err how to query the brokers from the dashboard, if that would resolve it.
+func withQueryKeyHint(err error) error {
+	switch {
+	case errors.Is(err, ErrBrokersNotQueried):
+		return fmt.Errorf("%w; close this and press a to query them", err)
+	case errors.Is(err, ErrLoginOnlyReads):
+		return fmt.Errorf("%w. To allow it, close this and press a twice", err)
+	default:
+		return err
+	}
+}
+
+// refuseSecondBatchRun refuses a plan that changes leaders while the dashboard is already changing some.
+func (a *Administrator) refuseSecondBatchRun(p *Plan) {
+	const precondition = "no other leader change is in progress"
+	if p.changesLeaders() && a.dashboard.activeRun() != nil {
+		p.refuseAndClear(precondition, "leaders are already being moved; wait for that to finish or stop it")
+	}
+}
+
+// refuseRepeatedChange refuses a plan that has nothing to write because the same change is already running.
+// The dashboard tracks only what it has written itself, so it would show that as "nothing to do".
+func refuseRepeatedChange(p *Plan) {
+	const precondition = "the change was not requested before"
+	if UnderWay(&p.Plan) {
+		whyNothingToWrite := p.Nothing
+		p.refuseAndClear(precondition, whyNothingToWrite)
+	}
+}
+
+// operationFor prepares the operation that carries out c.
+func (a *Administrator) operationFor(c command.Command) (*Operation, error) {
 	switch c := c.(type) {
 	case command.CreateTopic:
 		return a.Prepare(func(p *Planner) (*Plan, error) { return p.CreateTopic(c) })
@@ -56,12 +71,12 @@ func (a *Administrator) prepareCommand(c command.Command) (*Operation, error) {
 	case command.MoveController:
 		return a.Prepare((*Planner).MoveController)
 	case command.TakeOver:
-		if a.Engine == nil {
+		if !a.inControlMode() {
 			return nil, controllerOnlyError(c)
 		}
 		return a.TakeOver()
 	case command.Reassign:
-		return a.prepareReassignCommand(c)
+		return a.reassignOperation(c)
 	case command.CancelReassignments:
 		return a.CancelReassignments(c.Topic)
 	case command.SetThrottle:
@@ -69,7 +84,7 @@ func (a *Administrator) prepareCommand(c command.Command) (*Operation, error) {
 	case command.RemoveThrottle:
 		return a.RemoveThrottle(c.Topic)
 	case command.RunElection:
-		return a.prepareElectionCommand(c)
+		return a.electionOperation(c)
 	case command.MoveLeaders:
 		if c.Order == nil {
 			c.Order = a.SavedOrder()
@@ -85,45 +100,53 @@ func controllerOnlyError(c command.Command) error {
 	return fmt.Errorf("only the controller itself can do that (%T)", c)
 }
 
-// prepareReassignCommand prepares the reassignment of one partition, or its cancellation.
-func (a *Administrator) prepareReassignCommand(c command.Reassign) (*Operation, error) {
+// reassignOperation prepares the reassignment of one partition, or its cancellation.
+func (a *Administrator) reassignOperation(c command.Reassign) (*Operation, error) {
 	list := []znode.PartitionReassignment{{TopicPartition: c.TopicPartition, Replicas: c.Target}}
 	if c.Cancel {
 		return a.Cancel(list)
 	}
 
 	return a.prepareReassignment(func(p *Planner, via string) (*Plan, error) {
-		// Unless kstate is the controller, prefer the znode to the route in via.
-		if a.Engine == nil {
-			plan, err := p.Reassign(list)
-			needsRequest := err == nil && plan.changeNeedingRequest != ""
-			if !needsRequest {
-				return plan, err
-			}
+		if a.inControlMode() {
+			return p.reassignVia(list, via)
 		}
-		return p.reassignVia(list, via)
+		return p.reassignPreferringZnode(list, via)
 	})
 }
 
-// prepareElectionCommand prepares an election, choosing the route by its strategy.
-func (a *Administrator) prepareElectionCommand(c command.RunElection) (*Operation, error) {
-	if why := WhyElectionUnavailable(c.Strategy); why != "" && a.Engine == nil {
+// reassignPreferringZnode plans a reassignment through ZooKeeper. If no znode can express it, it plans a
+// request on the route via instead.
+func (p *Planner) reassignPreferringZnode(list []znode.PartitionReassignment, via string) (*Plan, error) {
+	plan, err := p.Reassign(list)
+	if err != nil {
+		return plan, err
+	}
+	if plan.changeNeedingRequest != "" {
+		return p.reassignVia(list, via)
+	}
+	return plan, nil
+}
+
+// electionOperation prepares an election, choosing the route by its strategy.
+func (a *Administrator) electionOperation(c command.RunElection) (*Operation, error) {
+	if why := WhyElectionUnavailable(c.Strategy); why != "" && !a.inControlMode() {
 		return nil, errors.New(why)
 	}
 
 	scope := electionScopeOf(c)
 	switch c.Strategy {
 	case model.PreferredStrategy:
-		return a.preparePreferredElectionIn(scope)
+		return a.preferredElectionOperation(scope)
 	case model.OfflineUncleanStrategy:
-		return a.prepareUncleanElectionIn(scope)
+		return a.uncleanElectionOperation(scope)
 	default: // Kafka has neither a znode nor a request for the other strategies
 		return a.electInEngine(c.Strategy, scope)
 	}
 }
 
-// preparePreferredElectionIn prepares a preferred election through ZooKeeper, which every Kafka release accepts.
-func (a *Administrator) preparePreferredElectionIn(scope electionScope) (*Operation, error) {
+// preferredElectionOperation prepares a preferred election through ZooKeeper, which every Kafka release accepts.
+func (a *Administrator) preferredElectionOperation(scope electionScope) (*Operation, error) {
 	return a.Prepare(func(p *Planner) (*Plan, error) {
 		if scope.broker != model.NoBroker {
 			return p.ElectOnBroker(scope.broker)
@@ -132,8 +155,8 @@ func (a *Administrator) preparePreferredElectionIn(scope electionScope) (*Operat
 	})
 }
 
-// prepareUncleanElectionIn prepares an unclean election, which needs a request to the controller.
-func (a *Administrator) prepareUncleanElectionIn(scope electionScope) (*Operation, error) {
+// uncleanElectionOperation prepares an unclean election, which needs a request to the controller.
+func (a *Administrator) uncleanElectionOperation(scope electionScope) (*Operation, error) {
 	if scope.broker != model.NoBroker {
 		return nil, errors.New("an unclean election applies to a partition, a topic or all partitions, not to a broker")
 	}

@@ -1,8 +1,10 @@
 package admin
 
 import (
+	"errors"
 	"fmt"
 
+	"kstate/internal/cluster/source"
 	"kstate/internal/util/progress"
 	"kstate/model"
 	"kstate/model/command"
@@ -60,6 +62,17 @@ func (d *draft) finish() (*Plan, error) {
 
 // refused reports whether a check or a read has failed.
 func (d *draft) refused() bool { return d.err != nil || d.plan.Refused() != "" }
+
+// failure returns the failed read or check that prevents a step of a batchRun, or nil.
+func (d *draft) failure() error {
+	if d.err != nil {
+		return source.Unknown(d.err)
+	}
+	if why := d.plan.Refused(); why != "" {
+		return errors.New(why)
+	}
+	return nil
+}
 
 // check records whether a precondition holds. If it doesn't, the plan is refused. check reports whether
 // it holds and no read has failed.
