@@ -7,20 +7,18 @@ import (
 	"time"
 
 	"kstate/internal/cluster/state"
-	"kstate/internal/diagnose/audit"
 	"kstate/model"
 	"kstate/model/command"
-	"kstate/model/finding"
 	"kstate/model/znode"
 )
 
-// CancelDeletion returns a plan to cancel the pending deletion of topics. The plan removes each topic's marker,
-// which is its znode in /admin/delete_topics. It also forces a controller failover, because the controller
-// remembers a deletion even after the marker is removed.
+// CancelDeletion returns a plan to cancel the pending deletion of topics. The plan removes each topic's
+// request, which is its znode in /admin/delete_topics. It also forces a controller failover, because the
+// controller remembers a deletion even after the request is removed.
 //
 // If a deletion has already started, the brokers that were up have lost the topic's records but may
 // still be in the ISR. If one of them became leader, the other replicas would discard their records
-// too. The plan therefore limits the ISR to brokers that may never have received the request to delete
+// too. The plan therefore limits the ISR to brokers that may never have been told to delete them
 // (see cancel_partitions.go).
 func (p *Planner) CancelDeletion(topics ...string) (*Plan, error) {
 	confirmWord := "" // for several topics, the operator confirms with the cluster's ID
@@ -32,8 +30,8 @@ func (p *Planner) CancelDeletion(topics ...string) (*Plan, error) {
 
 	var remains []topicRemains
 	for _, topic := range topics {
-		left, ok := d.cancelDeletionOf(topic)
-		if !ok {
+		left, foundDeletion := d.cancelDeletionOf(topic)
+		if !foundDeletion {
 			return d.finish()
 		}
 		remains = append(remains, left)
@@ -51,111 +49,79 @@ func (p *Planner) CancelDeletion(topics ...string) (*Plan, error) {
 		"so read_committed consumers may miss committed records or see aborted ones")
 	d.plan.Outcome = summarizeRemains(remains)
 
-	d.planControllerElection()
+	if failover, planned := d.planControllerElection(); planned {
+		d.plan.followCancellation(topics, failover)
+	}
 	d.checkNotAlreadyCancelled()
 	d.checkTransactionSize(adviceSplitChange)
-	d.plan.followCancellation(topics)
 	return d.finish()
 }
 
-// cancelDeletionOf plans the writes for one topic, and returns what will be left of it. It refuses the
-// plan and reports false if the topic can't be read or isn't being deleted.
-func (d *draft) cancelDeletionOf(topic string) (topicRemains, bool) {
+// cancelDeletionOf plans the writes for one topic, and returns what will be left of it. If the topic
+// can't be read or isn't being deleted, there is no deletion to cancel, and the plan is refused.
+func (d *draft) cancelDeletionOf(topic string) (remains topicRemains, foundDeletion bool) {
 	_, assignment, ok := d.readExistingTopic(topic)
 	if !ok {
 		return topicRemains{}, false
 	}
-	marker := d.get(znode.DeleteTopicPath(topic))
-	if !d.checkDeletionRequested(topic, marker) {
+	request := d.get(znode.DeleteTopicPath(topic))
+	if !d.checkDeletionRequested(topic, request) {
 		return topicRemains{}, false
 	}
-	if marker.Stat.NumChildren > 0 {
-		d.refuse("the request can be removed", "%s has znodes below it: delete them first", marker.Path)
-	}
+	d.checkDeletionRequestRemovable(request)
 
 	d.warnOf(lossOfService, "once the controller has read the request, "+
 		"the brokers delete the consumers' committed offsets for %s; cancelling does not restore them", topic)
-	remains := d.planRemainingISRs(topic, &assignment)
+	remains = d.planRemainingISRs(topic, &assignment)
 	d.describeRemains(topic, remains)
-	if !marker.Missing {
-		d.delete(marker)
+	if !request.Missing {
+		d.delete(request)
 	}
 	return remains, true
 }
 
-// checkDeletionRequested checks that a topic is being deleted, and reports whether it is. If its marker is
-// missing, the brokers must show that its logs are gone, or the znodes must suggest that the marker was
+// checkDeletionRequested checks that a topic is being deleted, and reports whether it is. If its request is
+// missing, the brokers must show that its logs are gone, or the znodes must suggest that the request was
 // removed by hand. Otherwise the new ISR could replace replicas that have all the records.
-func (d *draft) checkDeletionRequested(topic string, marker model.Znode) bool {
-	const checkName = "the topic is marked for deletion"
-	if !marker.Missing {
-		d.pass(checkName, "%s exists", marker.Path)
+func (d *draft) checkDeletionRequested(topic string, request model.Znode) bool {
+	const precondition = "the topic is marked for deletion"
+	if !request.Missing {
+		d.pass(precondition, "%s exists", request.Path)
 		return true
 	}
 
-	brokersResponded := d.planner.queried != nil
+	brokersResponded := d.planner.hasBrokerResponses()
 	if brokersResponded && d.planner.queried.HalfDeleted()[topic] == state.Yes {
-		d.pass(checkName, "%s does not exist, but the live brokers have deleted their logs", marker.Path)
+		d.pass(precondition, "%s does not exist, but the live brokers have deleted their logs", request.Path)
 		return true
 	}
 	if d.mayBeHalfDeleted(topic) {
-		d.pass(checkName, "%s does not exist, but there are signs that it was removed by hand", marker.Path)
+		d.pass(precondition, "%s does not exist, but there are signs that it was removed by hand", request.Path)
 		return true
 	}
 
 	if brokersResponded {
-		d.refuse(checkName, "there is no request to delete %s: %s does not exist, "+
-			"and the brokers show no sign of deleted logs", topic, marker.Path)
+		d.refuse(precondition, "there is no request to delete %s: %s does not exist, "+
+			"and the brokers show no sign of deleted logs", topic, request.Path)
 	} else {
-		d.refuse(checkName, "there is no request to delete %s: %s does not exist. If it was removed by hand, "+
-			"add --ask-brokers", topic, marker.Path)
+		d.refuse(precondition, "there is no request to delete %s: %s does not exist. If it was removed by hand, "+
+			"add --ask-brokers", topic, request.Path)
 	}
 	return false
 }
 
+// checkDeletionRequestRemovable refuses the plan if ZooKeeper would not remove the request, because it has children.
+func (d *draft) checkDeletionRequestRemovable(request model.Znode) {
+	const precondition = "the request can be removed"
+	if request.Stat.NumChildren > 0 {
+		d.refuse(precondition, "%s has znodes below it: delete them first", request.Path)
+	}
+}
+
 // mayBeHalfDeleted reports whether the znodes suggest that a topic's partitions are offline because its
-// deletion began, and its marker was then removed by hand.
+// deletion began, and its request was then removed by hand.
 func (d *draft) mayBeHalfDeleted(topic string) bool {
 	return slices.Contains(d.planner.maybeHalfDeleted, topic)
-}
-
-// rescueOfLastCopies reports whether a deletion is waiting for a broker that is hung or cut off from the
-// controller. Such a broker may have the last copy of a partition, and would delete it on recovering. The
-// rescue lists the steps that keep the copy. Only the brokers' responses can show the need for one.
-func (d *draft) rescueOfLastCopies(topics []string) (rescue finding.Remedy, needed bool) {
-	snapshot := d.planner.queriedSnapshot
-	cluster := d.planner.queried
-	if snapshot == nil {
-		return finding.Remedy{}, false
-	}
-
-	knownTopics := slices.DeleteFunc(slices.Clone(topics), func(topic string) bool {
-		return !cluster.View().KnowsTopic(topic)
-	})
-	return audit.Rescue(snapshot, cluster, knownTopics)
-}
-
-// refuseInFavorOfRescue refuses the plan, and lists the steps of the rescue in its notes.
-func (d *draft) refuseInFavorOfRescue(rescue finding.Remedy) {
-	// These describe a cancellation that won't happen.
-	d.plan.Warnings = nil
-	d.plan.Expect = nil
-
-	for i, step := range rescue.Order {
-		if isCancellation := strings.Contains(step.Command.String(), "--cancel"); isCancellation {
-			d.addNote("%d. %s: repeat this cancellation (--yes needs --accept-data-loss), "+
-				"and go on only if it succeeds", i+1, step.Do)
-		} else {
-			d.addNote("%d. %s", i+1, step.Do)
-		}
-	}
-	for _, effect := range rescue.SideEffects {
-		d.addNote("side effect: %s", effect)
-	}
-
-	d.refuse("every live broker has deleted its logs, or can keep them",
-		"a broker that is hung or cut off from the controller may have the last copy, "+
-			"which cancelling now would lose. To keep it, follow the steps in the plan's notes")
 }
 
 // checkNotAlreadyCancelled refuses a plan that would change no znode. That happens right after a
@@ -165,23 +131,19 @@ func (d *draft) checkNotAlreadyCancelled() {
 	if d.refused() || slices.ContainsFunc(d.plan.Writes, changesZnode) {
 		return
 	}
-	d.refuse("something is left to cancel",
+	const precondition = "something is left to cancel"
+	d.refuse(precondition,
 		"the request is gone and the ISRs need no repair, so the next controller will keep the topic. "+
 			"See: kstate why controller")
 }
 
-// followCancellation makes the plan check after the failover that the topics have survived.
-func (p *Plan) followCancellation(topics []string) {
-	newFailoverFollower := p.newFollower // set by planControllerElection
-	if newFailoverFollower == nil {
-		return // the plan has no failover
-	}
-
+// followCancellation makes the plan wait for the failover, and then check that the topics have survived.
+func (p *Plan) followCancellation(topics []string, failover Follower) {
 	for _, topic := range topics {
 		p.Watch = append(p.Watch, znode.TopicPath(topic))
 	}
 	p.newFollower = func() Follower {
-		return &cancelDeletionFollower{failover: newFailoverFollower(), topics: topics, czxids: p.effects.topics}
+		return &cancelDeletionFollower{failover: failover, topics: topics, czxids: p.effects.topics}
 	}
 }
 

@@ -21,16 +21,14 @@ import (
 
 // topicRemains describes a topic's partitions after its deletion is cancelled.
 type topicRemains struct {
-	unchanged int                    // the deletion had not reached them
-	offline   int                    // they wait for a replica that may still have their records
-	empty     []model.TopicPartition // no replica is known to have their records
+	unchangedCount int // partitions that the deletion had not reached
+	offlineCount   int // partitions that wait for a replica that may still have their records
 
-	// candidates lists the brokers among which the operator has to elect leaders, in sorted order.
-	candidates []int32
+	emptyPartitions []model.TopicPartition // partitions whose records no replica is known to have
+	candidates      []int32                // the brokers among which the operator has to elect leaders, in sorted order
 }
 
-// planRemainingISRs plans the new ISRs of a topic's partitions, and returns what is left of them. A valid
-// state znode that needs no new ISR gets a version check, so that the write fails if that state changes.
+// planRemainingISRs plans the new ISRs of a topic's partitions, and returns what is left of them.
 func (d *draft) planRemainingISRs(topic string, assignment *znode.TopicAssignment) topicRemains {
 	live := model.BrokerIDs(d.brokers())
 	var statePaths []string
@@ -42,30 +40,15 @@ func (d *draft) planRemainingISRs(topic string, assignment *znode.TopicAssignmen
 	for i, stateZnode := range d.getAll(statePaths...) {
 		partition := &assignment.Partitions[i]
 		tp := model.TP(topic, partition.Partition)
-		leadership, present, err := znode.DecodePartitionState(stateZnode.Path, stateZnode.Data)
-		if stateZnode.Missing || !present || err != nil {
-			remains.empty = append(remains.empty, tp)
-			continue
-		}
-
-		withoutLog := d.brokersWithoutLog(tp, live)
-		cancellation := state.CancellationOf(&leadership.LeaderAndIsr, partition.Replicas, withoutLog)
-		switch {
+		switch cancellation := d.planRemainingISR(tp, partition.Replicas, stateZnode, live); {
 		case !cancellation.Begun: // the deletion has not reached the partition
-			remains.unchanged++
-			d.requireUnchanged(stateZnode)
+			remains.unchangedCount++
 		case cancellation.ComesBackEmpty():
-			remains.empty = append(remains.empty, tp)
-			d.requireUnchanged(stateZnode)
+			remains.emptyPartitions = append(remains.emptyPartitions, tp)
+			d.plan.effects.partitions[tp] = effect{deleted: true} // coming back empty counts as being deleted
 		default:
 			remains.addOffline(cancellation)
 			d.describeOfflineRemains(tp, cancellation, live)
-			if slices.Equal(leadership.ISR, cancellation.ISR) {
-				d.requireUnchanged(stateZnode)
-			} else {
-				leadership.ISR = cancellation.ISR
-				d.setKeepingForeignFields(stateZnode, znode.EncodePartitionState(leadership))
-			}
 		}
 	}
 
@@ -73,9 +56,30 @@ func (d *draft) planRemainingISRs(topic string, assignment *znode.TopicAssignmen
 	return remains
 }
 
+// planRemainingISR plans the new ISR of one partition, and returns what the cancellation does to it. A valid
+// state znode that needs no new ISR gets a version check, so that the write fails if that state changes.
+func (d *draft) planRemainingISR(
+	tp model.TopicPartition, replicas []int32, stateZnode model.Znode, live []int32,
+) state.Cancellation {
+	leadership, present, err := znode.DecodePartitionState(stateZnode.Path, stateZnode.Data)
+	if stateZnode.Missing || !present || err != nil {
+		return state.Cancellation{Begun: true} // without holders or an ISR, so the partition comes back empty
+	}
+
+	cancellation := state.CancellationOf(&leadership.LeaderAndIsr, replicas, d.brokersWithoutLog(tp, live))
+	staysOffline := cancellation.Begun && !cancellation.ComesBackEmpty()
+	if staysOffline && !slices.Equal(leadership.ISR, cancellation.ISR) {
+		leadership.ISR = cancellation.ISR
+		d.setKeepingForeignFields(stateZnode, znode.EncodePartitionState(leadership))
+	} else {
+		d.requireUnchanged(stateZnode)
+	}
+	return cancellation
+}
+
 // addOffline counts an offline partition, and records its candidates if it needs an election.
 func (r *topicRemains) addOffline(c state.Cancellation) {
-	r.offline++
+	r.offlineCount++
 	if c.NeedsElection() {
 		newCandidates := model.Without(c.Holders, r.candidates)
 		r.candidates = append(r.candidates, newCandidates...)
@@ -84,8 +88,8 @@ func (r *topicRemains) addOffline(c state.Cancellation) {
 
 // brokersWithoutLog returns the live brokers that count as having deleted their logs for tp.
 func (d *draft) brokersWithoutLog(tp model.TopicPartition, live []int32) []int32 {
-	if cluster := d.planner.queried; cluster != nil { // the brokers' responses show which may still have it
-		return model.Without(live, cluster.LiveHolders(tp))
+	if d.planner.hasBrokerResponses() { // they show which brokers may still have the log
+		return model.Without(live, d.planner.queried.LiveHolders(tp))
 	}
 	if d.mayBeHalfDeleted(tp.Topic) {
 		return nil // any of them may have come up after the deletion was interrupted, and kept its log
@@ -93,7 +97,8 @@ func (d *draft) brokersWithoutLog(tp model.TopicPartition, live []int32) []int32
 	return live
 }
 
-// describeOfflineRemains tells the operator what an offline partition will be waiting for.
+// describeOfflineRemains tells the operator what an offline partition will be waiting for: an election among
+// its holders if it has several, and otherwise the one broker in its new ISR.
 func (d *draft) describeOfflineRemains(tp model.TopicPartition, c state.Cancellation, live []int32) {
 	down := model.Without(c.Holders, live)
 	switch {
@@ -111,19 +116,15 @@ func (d *draft) describeOfflineRemains(tp model.TopicPartition, c state.Cancella
 	}
 }
 
-// describeRemains adds the effects and warnings that follow from what is left of a topic.
+// describeRemains adds the expected results and warnings that follow from what is left of a topic.
 func (d *draft) describeRemains(topic string, remains topicRemains) {
-	for _, tp := range remains.empty {
-		d.plan.effects.partitions[tp] = effect{deleted: true} // coming back empty counts as being deleted
-	}
-	if remains.unchanged > 0 {
+	if remains.unchangedCount > 0 {
 		d.expect("%s: %s unchanged, because the deletion had not reached them",
-			topic, text.Plural(remains.unchanged, "partition"))
+			topic, text.Plural(remains.unchangedCount, "partition"))
 	}
 
-	brokersResponded := d.planner.queried != nil
-	mayHaveLostLogs := len(remains.empty) > 0 || remains.offline > 0
-	if mayHaveLostLogs && !brokersResponded {
+	mayHaveLostLogs := len(remains.emptyPartitions) > 0 || remains.offlineCount > 0
+	if mayHaveLostLogs && !d.planner.hasBrokerResponses() {
 		d.warnOf(lossOfRecords, "a registered broker that is hung may still have the records of %s, "+
 			"and this plan would lose them. Query the brokers first (--ask-brokers)", topic)
 	}
@@ -133,14 +134,14 @@ func (d *draft) describeRemains(topic string, remains topicRemains) {
 			"Once they are all up, run kstate audit to elect the replica with the most records",
 			model.NameBrokers(remains.candidates), topic)
 	}
-	if remains.offline > 0 {
+	if remains.offlineCount > 0 {
 		d.warnOf(lossOfRecords,
 			"records that were written to %s after the surviving broker went down may be gone", topic)
 	}
-	if len(remains.empty) > 0 {
+	if len(remains.emptyPartitions) > 0 {
 		d.warnOf(lossOfRecords, "these partitions will come back empty, "+
 			"because every broker that had their records may have been told to delete them: %s",
-			text.FirstOf(remains.empty, maxListed, ", "))
+			text.FirstOf(remains.emptyPartitions, maxListed, ", "))
 	}
 }
 
@@ -148,9 +149,9 @@ func (d *draft) describeRemains(topic string, remains topicRemains) {
 func summarizeRemains(topics []topicRemains) string {
 	var unchanged, offline, empty int
 	for _, remains := range topics {
-		unchanged += remains.unchanged
-		offline += remains.offline
-		empty += len(remains.empty)
+		unchanged += remains.unchangedCount
+		offline += remains.offlineCount
+		empty += len(remains.emptyPartitions)
 	}
 	return fmt.Sprintf(
 		"This will keep %s: %d unchanged, %d offline until a broker returns, %d empty. The controller will be moved.",

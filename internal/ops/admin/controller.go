@@ -19,7 +19,9 @@ func (p *Planner) MoveController() (*Plan, error) {
 		return d.finish()
 	}
 
-	d.planControllerElection()
+	if follower, planned := d.planControllerElection(); planned {
+		d.plan.newFollower = func() Follower { return follower }
+	}
 	d.plan.failover.kind = brokerElection // as opposed to a takeover by kstate's own controller
 	d.plan.Outcome = describeSuccessor(d.brokers())
 	return d.finish()
@@ -36,19 +38,19 @@ func describeSuccessor(brokers []model.Broker) string {
 	return fmt.Sprintf("One of %d brokers will take over.", len(brokers))
 }
 
-// planControllerElection adds the deletion of /controller to the plan, which then waits for the next
-// controller. It does nothing if there is no controller.
-func (d *draft) planControllerElection() {
+// planControllerElection adds the deletion of /controller to the plan, and returns a follower that waits
+// for the next controller. It plans nothing if there is no controller, or if the plan is refused.
+func (d *draft) planControllerElection() (follower Follower, planned bool) {
 	controller := d.get(znode.ControllerPath)
 	epoch := d.get(znode.ControllerEpochPath)
 	if controller.Missing {
-		return
+		return nil, false
 	}
 
 	d.checkControllerMovable(controller, epoch)
 	brokers := d.brokers()
 	if d.refused() {
-		return
+		return nil, false
 	}
 
 	// A successor's /controller may have the same version, so the delete depends on the epoch too.
@@ -64,7 +66,7 @@ func (d *draft) planControllerElection() {
 		"has started, which can take many seconds on a large cluster")
 
 	d.plan.Follow = "which broker becomes the controller"
-	d.plan.newFollower = func() Follower { return newControllerMoveFollower(controller, epoch) }
+	return newControllerMoveFollower(controller, epoch), true
 }
 
 // checkControllerMovable checks that /controller is ephemeral and that /controller_epoch exists.
@@ -81,7 +83,8 @@ func (d *draft) checkControllerMovable(controller, epoch model.Znode) {
 	}
 }
 
-// A controllerMoveFollower waits for a new controller to be elected. Its fields describe the old one.
+// A controllerMoveFollower waits for a new controller to be elected. Its fields describe the old one
+// and never change, so it can be shared.
 type controllerMoveFollower struct {
 	oldID    int32 // its broker ID
 	oldEpoch int32

@@ -1,0 +1,52 @@
+package admin
+
+import (
+	"slices"
+	"strings"
+
+	"kstate/internal/diagnose/audit"
+	"kstate/model/finding"
+)
+
+// rescueOfLastCopies reports whether a deletion is waiting for a broker that is hung or cut off from the
+// controller. Such a broker may have the last copy of a partition, and would delete it on recovering. The
+// rescue lists the steps that keep the copy. Only the brokers' responses can show the need for one.
+func (d *draft) rescueOfLastCopies(topics []string) (rescue finding.Remedy, needed bool) {
+	if !d.planner.hasBrokerResponses() {
+		return finding.Remedy{}, false
+	}
+
+	cluster := d.planner.queried
+	knownTopics := slices.DeleteFunc(slices.Clone(topics), func(topic string) bool {
+		return !cluster.View().KnowsTopic(topic)
+	})
+	return audit.Rescue(d.planner.queriedSnapshot, cluster, knownTopics)
+}
+
+// refuseInFavorOfRescue refuses the plan, and describes the rescue instead of the cancellation.
+func (d *draft) refuseInFavorOfRescue(rescue finding.Remedy) {
+	// The warnings and expected results so far describe a cancellation that won't happen.
+	d.plan.Warnings = nil
+	d.plan.Expect = nil
+	d.addRescueNotes(rescue)
+
+	const precondition = "every live broker has deleted its logs, or can keep them"
+	d.refuse(precondition,
+		"a broker that is hung or cut off from the controller may have the last copy, "+
+			"which cancelling now would lose. To keep it, follow the steps in the plan's notes")
+}
+
+// addRescueNotes lists the steps and side effects of a rescue. One of its steps is the cancellation itself.
+func (d *draft) addRescueNotes(rescue finding.Remedy) {
+	for i, step := range rescue.Order {
+		if isCancellation := strings.Contains(step.Command.String(), "--cancel"); isCancellation {
+			d.addNote("%d. %s: repeat this cancellation (--yes needs --accept-data-loss), "+
+				"and go on only if it succeeds", i+1, step.Do)
+		} else {
+			d.addNote("%d. %s", i+1, step.Do)
+		}
+	}
+	for _, effect := range rescue.SideEffects {
+		d.addNote("side effect: %s", effect)
+	}
+}
