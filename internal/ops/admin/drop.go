@@ -31,7 +31,7 @@ func PlanDrop(
 			kind:        droppedStep,
 			engineID:    f.Controller.ID,
 			pausedFrame: f,
-			withdrawal:  drop.withdrawal(),
+			withdrawal:  withdrawalOfDrop(&f.Pause, cmd),
 		},
 	}
 	p.What, p.Confirm = drop.title()
@@ -42,79 +42,54 @@ func PlanDrop(
 	p.ClusterID, _ = znode.DecodeClusterID(znode.ClusterIDPath, snap.Znodes.Znode(znode.ClusterIDPath).Data)
 
 	before := decodedSnapshot{snap: snap, cluster: cluster}
-	simulateDrop(ctx, p, before)
-	addRiskOfResumedDeletions(p)
+	if err := p.simulateDrop(ctx, before); err != nil {
+		p.warn("%v", err) // the operator may drop the step all the same
+	}
+	p.addRiskOfResumedDeletions()
 
-	drop.warnOfRebalance(p, before)
-	drop.describe(p)
+	p.describeDrop(drop, before)
 	p.sortWarnings()
 	return &p.Plan
 }
 
-// A stepDrop is a DropStep command, as it applies to one paused controller.
-type stepDrop struct {
-	cmd       command.DropStep
-	frame     *frame.Frame         // the state of the paused controller
-	abandoned []*frame.HeldRequest // at most two; see newStepDrop
-}
-
-// newStepDrop works out which requests cmd abandons. The controller's current request is abandoned only
-// if cmd says so. Topic deletions that the operator is stepping through (Pause.Stepped) always are,
-// because they exist only in the controller's memory.
-func newStepDrop(f *frame.Frame, cmd command.DropStep) *stepDrop {
-	current := f.Pause.Request
-	stepped := f.Pause.Stepped
-
-	var abandoned []*frame.HeldRequest
-	if cmd.Abandon && current != stepped {
-		abandoned = append(abandoned, current)
-	}
-	if stepped != nil {
-		abandoned = append(abandoned, stepped)
-	}
-	return &stepDrop{cmd: cmd, frame: f, abandoned: abandoned}
-}
-
-// withdrawal returns the changes that the controller will make in ZooKeeper before its new epoch starts.
-func (d *stepDrop) withdrawal() model.Withdrawal {
-	pause := d.frame.Pause
-	ofCurrentRequest := pause.Request.Withdrawn(d.cmd)
-	w := frame.WithStepped(ofCurrentRequest, pause.Stepped)
-	w.Gone = pause.Gone // the failed brokers to take out of the ISRs
+// withdrawalOfDrop returns the changes that the controller will make in ZooKeeper before its new epoch starts.
+func withdrawalOfDrop(pause *frame.Pause, cmd command.DropStep) model.Withdrawal {
+	w := pause.Request.Withdrawn(cmd)       // for the request that led to the step
+	w = frame.WithStepped(w, pause.Stepped) // for the topic deletions that the operator is stepping through
+	w.Gone = pause.Gone                     // the failed brokers to take out of the ISRs
 	return w
 }
 
-// simulateDrop simulates the failover on a copy of the cluster, and adds the results to p. If it can't
-// be simulated, the plan only gets a warning.
-func simulateDrop(ctx context.Context, p *Plan, before decodedSnapshot) {
+// simulateDrop simulates the new epoch on a copy of the cluster, and adds the results to p.
+func (p *Plan) simulateDrop(ctx context.Context, before decodedSnapshot) error {
 	withdrawal := &p.failover.withdrawal
 	undoesDeletion := withdrawal.Deletions != nil || withdrawal.Leaders != nil
 	hasElectionRequest := !before.snap.Znodes.Znode(znode.PreferredReplicaElectionPath).Missing
 	if undoesDeletion || hasElectionRequest {
-		before = decodeSnapshot(ctx, afterWithdrawal(before.snap, withdrawal))
+		start := before.snap.Fork()
+
+		// The new epoch will pause before it runs a preferred election, so that is no effect of the drop.
+		start.Znodes.Remove(znode.PreferredReplicaElectionPath)
+
+		undoDeletionsIn(start, withdrawal)
+		before = decodeSnapshot(ctx, start)
 	}
 
-	offline := &Administrator{Ctx: ctx} // a simulation needs no connection
-	if err := simulateUnknownSettings(p, before, offline.simulate); err != nil {
-		p.warn("%v", err)
-	}
+	// The simulation runs once for each guess at the unknown broker settings. It needs no connection.
+	unconnected := &Administrator{Ctx: ctx}
+	return simulateUnknownSettings(p, before, unconnected.simulate)
 }
 
-// afterWithdrawal returns a copy of snap in which the topic deletions of w are undone. A simulation that
-// saw the znodes of a half-finished deletion would conclude that the topic's logs are gone.
-func afterWithdrawal(snap *state.Snapshot, w *model.Withdrawal) *state.Snapshot {
-	after := snap.Fork()
-
-	// The new epoch will pause before it runs a preferred election, so that is no effect of the drop.
-	after.Znodes.Remove(znode.PreferredReplicaElectionPath)
-
+// undoDeletionsIn undoes the topic deletions of w in snap. A simulation that saw the znodes of a
+// half-finished deletion would conclude that the topic's logs are gone.
+func undoDeletionsIn(snap *state.Snapshot, w *model.Withdrawal) {
 	for _, topic := range w.Deletions {
-		after.Znodes.Remove(znode.DeleteTopicPath(topic))
+		snap.Znodes.Remove(znode.DeleteTopicPath(topic))
 	}
 
 	// Restore the leaders and ISRs that the deletions have overwritten.
 	for _, former := range w.Leaders {
-		z := after.Znodes.Znode(znode.TopicPartitionStatePath(former.TopicPartition))
+		z := snap.Znodes.Znode(znode.TopicPartitionStatePath(former.TopicPartition))
 		leadership, present, err := znode.DecodePartitionState(z.Path, z.Data)
 		if !present || err != nil {
 			continue
@@ -122,21 +97,20 @@ func afterWithdrawal(snap *state.Snapshot, w *model.Withdrawal) *state.Snapshot 
 		leadership.Leader = former.Leader
 		leadership.ISR = former.ISR
 		z.Data = znode.EncodePartitionState(leadership)
-		after.Znodes.Apply(&z)
+		snap.Znodes.Apply(&z)
 	}
-	return after
 }
 
 // addRiskOfResumedDeletions marks p as losing data if the simulated new epoch has deleted any records.
-func addRiskOfResumedDeletions(p *Plan) {
+func (p *Plan) addRiskOfResumedDeletions() {
 	deleted := slices.Concat(p.effects.erasedTopics, p.effects.deletedTopics)
 	if len(deleted) == 0 {
 		return
 	}
 
-	// The simulation counts a deletion as a risk only if the drop causes it. So if it has found no
-	// risk, these topics would be deleted without the drop too.
-	if p.Risk == command.NoDataLoss {
+	// The simulation has set the risk, but has counted only the losses that the drop causes.
+	dropIsHarmless := p.Risk == command.NoDataLoss
+	if dropIsHarmless {
 		slices.Sort(deleted)
 		p.DeletedAnyway = slices.Compact(deleted)
 	}

@@ -7,21 +7,19 @@ import (
 	"kstate/model/frame"
 )
 
-// Dropping the pending step of kstate's own controller starts a new epoch, which resumes any topic
-// deletions (see PlanDrop). The simulation of that epoch starts from the znodes. This file adds what only
-// the paused controller's in-memory state shows about those deletions.
+// The operator can pause kstate's own controller and "drop" its next step: the controller then starts a new
+// epoch without taking that step (see PlanDrop). The new epoch resumes any topic deletions. Its simulation
+// starts from the znodes, so this file adds what only the paused controller's in-memory state shows about
+// those deletions. The simulation consults it for every plan, but only a drop has a paused controller.
 
 // knowsLogsAreIntact reports whether p drops a step, and the paused controller hasn't told any broker to
 // delete the topic's logs.
 func (p *Plan) knowsLogsAreIntact(topic string) bool {
-	if slices.Contains(p.failover.withdrawal.Deletions, topic) {
-		return true // the drop withdraws the deletion
-	}
 	if p.failover.kind != droppedStep {
 		return false
 	}
-	isQueuedForDeletion := p.failover.pausedFrame.View.IsQueued(topic)
-	return !isQueuedForDeletion
+	canStillWithdraw := slices.Contains(p.failover.withdrawal.Deletions, topic)
+	return canStillWithdraw || !hasTakenUpDeletion(p.failover.pausedFrame, topic)
 }
 
 // wouldDeleteWithoutDrop reports whether p drops a step, and the paused controller would delete the topic
@@ -34,6 +32,9 @@ func (p *Plan) wouldDeleteWithoutDrop(topic string) bool {
 	f := p.failover.pausedFrame
 	return isDeletable(f.View, topic) && deletesBeforeReassigning(f, topic)
 }
+
+// hasTakenUpDeletion reports whether the controller in frame f has the topic among those to be deleted.
+func hasTakenUpDeletion(f *frame.Frame, topic string) bool { return f.View.IsQueued(topic) }
 
 // isDeletable reports whether the controller knows a topic and nothing is blocking its deletion now.
 func isDeletable(v *model.View, topic string) bool {
@@ -48,31 +49,43 @@ func isDeletable(v *model.View, topic string) bool {
 	return true
 }
 
-// deletesBeforeReassigning reports whether the controller's current and queued events will start the
+// deletesBeforeReassigning reports whether the controller's current and waiting events will start the
 // topic's deletion before any reassignment that could block it.
 func deletesBeforeReassigning(f *frame.Frame, topic string) bool {
-	events := f.Queue
-	if f.Event != nil {
-		events = append([]model.QueuedEvent{*f.Event}, f.Queue...)
+	if current := f.Event; current != nil {
+		if mayReassignTopic(current.Event, topic) {
+			return false
+		}
+		// This event may have listed /admin/delete_topics too early, so it counts only if it has found the topic.
+		if isTopicDeletionEvent(current.Event) && hasTakenUpDeletion(f, topic) {
+			return true
+		}
 	}
 
-	for _, queued := range events {
-		switch event := queued.Event.(type) {
-		case *model.ZkPartitionReassignment:
-			return false // the frame does not show which topics it reassigns
-		case *model.ApiPartitionReassignment:
-			isOfTopic := func(t model.ReassignmentTarget) bool { return t.Topic == topic }
-			if slices.ContainsFunc(event.Request.Partitions, isOfTopic) {
-				return false
-			}
-		case *model.TopicDeletion:
-			// A waiting event will find the topic in /admin/delete_topics. The current one may have
-			// listed that znode too early, so it counts only if it has queued the topic for deletion.
-			isCurrent := f.Event != nil && queued.Seq == f.Event.Seq
-			if !isCurrent || f.View.IsQueued(topic) {
-				return true
-			}
+	for _, waiting := range f.Queue {
+		if mayReassignTopic(waiting.Event, topic) {
+			return false
 		}
+		if isTopicDeletionEvent(waiting.Event) {
+			return true // it will find the topic in /admin/delete_topics
+		}
+	}
+	return false
+}
+
+func isTopicDeletionEvent(event model.Event) bool {
+	_, ok := event.(*model.TopicDeletion)
+	return ok
+}
+
+// mayReassignTopic reports whether the event may start a reassignment of one of the topic's partitions.
+func mayReassignTopic(event model.Event, topic string) bool {
+	switch event := event.(type) {
+	case *model.ZkPartitionReassignment:
+		return true // the event does not show which topics it reassigns
+	case *model.ApiPartitionReassignment:
+		isOfTopic := func(t model.ReassignmentTarget) bool { return t.Topic == topic }
+		return slices.ContainsFunc(event.Request.Partitions, isOfTopic)
 	}
 	return false
 }

@@ -7,10 +7,9 @@ import (
 	"strings"
 
 	"kstate/engine"
-	"kstate/internal/cluster/state"
-	"kstate/internal/config"
 	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/command"
 	"kstate/model/frame"
 	"kstate/model/znode"
 )
@@ -23,7 +22,7 @@ import (
 type failoverKind uint8
 
 const (
-	noFailover     failoverKind = iota // the plan has another purpose
+	noFailover     failoverKind = iota // the plan has another purpose, even if it causes a failover
 	brokerElection                     // /controller is deleted, and the brokers elect a controller
 	engineTakeover                     // kstate's own controller (the engine) replaces the current one
 	droppedStep                        // the paused engine skips its pending step and starts a new term (see PlanDrop)
@@ -31,15 +30,15 @@ const (
 
 // failoverDetails describes the failover of a plan.
 type failoverDetails struct {
-	kind         failoverKind
-	mayRebalance bool // the new controller may rebalance leaders soon afterwards
+	kind               failoverKind
+	hasBalancerWarning bool // the plan warns that leaders will move again after the failover; see warnOfBalancer
 
 	// For engineTakeover and droppedStep.
 	engineID int32 // the engine's broker ID
 
 	// For engineTakeover.
 	oldController int32        // the broker ID of the replaced controller
-	fixes         engine.Fixes // Kafka bugs that the engine lacks, so that it may start where Kafka's controller can't
+	fixes         engine.Fixes // the engine's fixes for Kafka's bugs, which the simulation must apply too
 
 	// For droppedStep.
 	pausedFrame *frame.Frame     // the state of the paused engine
@@ -50,7 +49,7 @@ type failoverDetails struct {
 func (f *failoverDetails) isByEngine() bool { return f.kind == engineTakeover || f.kind == droppedStep }
 
 // startsControllerTerm reports whether the plan causes a failover, even if that isn't its purpose.
-// For example, cancelling a deletion replaces the controller, but its kind is noFailover.
+// For example, cancelling a deletion replaces the controller as a side effect.
 func (p *Plan) startsControllerTerm() bool {
 	return p.failover.isByEngine() || hasOp(p, model.OpDelete, znode.ControllerPath)
 }
@@ -58,45 +57,52 @@ func (p *Plan) startsControllerTerm() bool {
 // describeFailover lists what the new controller will do among the plan's expected results, and adds a
 // summary to its Outcome. The plan must already hold the effects of a simulation that started at before.
 func describeFailover(p *Plan, before *model.View) {
-	var work failoverWork
-	work.elections = expectFailoverElections(p, before)
-	work.deletions, work.reassignments = expectResumedWork(p, before)
+	elections := failoverElections(p, before)
+	resumed := workResumedAfterFailover(p, before)
+	for _, e := range slices.Concat(elections, resumed.results) {
+		p.addExpectation(e)
+	}
 
 	subject := "The failover"
 	switch {
 	case p.failover.kind == droppedStep:
 		subject = "Starting a new controller epoch"
-	case p.failover.mayRebalance:
-		subject = "The failover itself" // as opposed to the balancer, which has its own warning
+	case p.failover.hasBalancerWarning:
+		subject = "The failover itself" // as opposed to the balancer
 	}
-	p.Outcome = strings.TrimSpace(p.Outcome + " " + work.summary(subject))
+	p.Outcome = strings.TrimSpace(p.Outcome + " " + summarizeFailover(subject, len(elections), resumed))
 }
 
-// expectFailoverElections adds an expected result for each leader that will change, and returns their number.
-func expectFailoverElections(p *Plan, before *model.View) (elections int) {
+// failoverElections returns an expected result for each leader that will change.
+func failoverElections(p *Plan, before *model.View) (results []command.Expectation) {
 	for _, tp := range slices.SortedFunc(maps.Keys(p.effects.partitions), model.TopicPartition.Compare) {
 		oldLeader := before.Partition(tp).Leader()
 		newLeader := p.effects.partitions[tp].leader
 		if newLeader != nil && *newLeader != oldLeader {
-			elections++
-			p.expectFor(tp, "leader %s -> %s", model.LeaderName(oldLeader), model.LeaderName(*newLeader))
+			change := fmt.Sprintf("leader %s -> %s", model.LeaderName(oldLeader), model.LeaderName(*newLeader))
+			results = append(results, command.ExpectationFor(tp, change))
 		}
 	}
-	return elections
+	return results
 }
 
-// expectResumedWork adds an expected result for each topic deletion and partition reassignment that the
-// new controller inherits, and returns their numbers.
-func expectResumedWork(p *Plan, before *model.View) (deletions, reassignments int) {
+// resumedWork describes the topic deletions and partition reassignments that a new controller inherits.
+type resumedWork struct {
+	deletions, reassignments int
+	results                  []command.Expectation // one for each of them, topic by topic
+}
+
+func workResumedAfterFailover(p *Plan, before *model.View) (work resumedWork) {
 	withdrawn := map[model.TopicPartition]bool{}
 	for _, r := range p.failover.withdrawal.Reassignments {
 		withdrawn[r.TopicPartition] = true
 	}
 
 	for topic := range before.Topics() {
-		if before.IsQueued(topic.Name) {
-			deletions++
-			expectResumedDeletion(p, topic.Name)
+		if before.IsQueued(topic.Name) { // for deletion
+			work.deletions++
+			result := describeResumedDeletion(topic.Name, p.effects.forecastDeletion(topic.Name))
+			work.results = append(work.results, command.Expectation{Text: result})
 		}
 
 		for n, partition := range topic.Partitions() {
@@ -108,97 +114,51 @@ func expectResumedWork(p *Plan, before *model.View) (deletions, reassignments in
 			predicted := p.effects.partitions[tp]
 			switch {
 			case !slices.Equal(predicted.from, predicted.to):
-				reassignments++
-				p.addExpectation(reassignmentResult(tp, predicted.from, predicted.to))
+				work.reassignments++
+				work.results = append(work.results, reassignmentResult(tp, predicted.from, predicted.to))
 			case partition.Assignment.IsBeingReassigned():
-				reassignments++
-				p.expectFor(tp, "the reassignment to %s will continue", model.IDsOrNone(partition.Assignment.Target()))
+				work.reassignments++
+				target := model.IDsOrNone(partition.Assignment.Target())
+				result := fmt.Sprintf("the reassignment to %s will continue", target)
+				work.results = append(work.results, command.ExpectationFor(tp, result))
 			}
 		}
 	}
-	return deletions, reassignments
+	return work
 }
 
-func expectResumedDeletion(p *Plan, topic string) {
-	switch p.effects.forecastDeletion(topic) {
+func describeResumedDeletion(topic string, forecast deletionForecast) string {
+	switch forecast {
 	case deletionFinishes:
-		p.expect("the deletion of %s will finish", topic)
+		return fmt.Sprintf("the deletion of %s will finish", topic)
 	case deletionGetsStuck:
-		p.expect("the deletion of %s will delete records and then get stuck", topic)
-	case deletionMakesNoProgress:
-		p.expect("the deletion of %s will make no progress", topic)
+		return fmt.Sprintf("the deletion of %s will delete records and then get stuck", topic)
+	default:
+		return fmt.Sprintf("the deletion of %s will make no progress", topic)
 	}
 }
 
-// failoverWork counts what a new controller does when it starts.
-type failoverWork struct{ elections, deletions, reassignments int }
-
-// summary returns a sentence with the given subject, such as "The failover will change 2 leaders and
-// resume 1 deletion."
-func (w failoverWork) summary(subject string) string {
+// summarizeFailover returns a sentence with the given subject, such as "The failover will change 2 leaders
+// and resume 1 deletion."
+func summarizeFailover(subject string, elections int, work resumedWork) string {
 	var pending []string
-	if w.deletions > 0 {
-		pending = append(pending, text.Plural(w.deletions, "deletion"))
+	if work.deletions > 0 {
+		pending = append(pending, text.Plural(work.deletions, "deletion"))
 	}
-	if w.reassignments > 0 {
-		pending = append(pending, text.Plural(w.reassignments, "reassignment"))
+	if work.reassignments > 0 {
+		pending = append(pending, text.Plural(work.reassignments, "reassignment"))
 	}
 	resumed := strings.Join(pending, " and ")
-	leaders := text.Plural(w.elections, "leader")
+	leaders := text.Plural(elections, "leader")
 
 	switch {
-	case w.elections > 0 && len(pending) > 0:
+	case elections > 0 && len(pending) > 0:
 		return fmt.Sprintf("%s will change %s and resume %s.", subject, leaders, resumed)
-	case w.elections > 0:
+	case elections > 0:
 		return fmt.Sprintf("%s will change %s.", subject, leaders)
 	case len(pending) > 0:
 		return fmt.Sprintf("%s will resume %s.", subject, resumed)
 	default:
 		return fmt.Sprintf("%s won't change any leaders or resume any deletions or reassignments.", subject)
 	}
-}
-
-// warnOfBalancer warns if the new controller's automatic leader balancer will move leaders soon after
-// the failover. The simulation doesn't show that, because it has no timers.
-func warnOfBalancer(p *Plan, s decodedSnapshot) {
-	isOn, isKnown := s.snap.Config.Settings.Switch(config.AutoRebalance)
-	if !isKnown && !p.failover.isByEngine() {
-		isOn = true // assume that a broker has Kafka's default, which kstate's own controller doesn't share
-	}
-	if !isOn {
-		return
-	}
-	count := countImbalanced(s.cluster)
-	if count == 0 {
-		return
-	}
-
-	p.failover.mayRebalance = true
-	warning := balancerWarning(count)
-	switch {
-	case p.failover.isByEngine():
-		p.warn("%s. To prevent that, pass --override %s=false", warning, config.AutoRebalance)
-	case isKnown:
-		p.warn("%s", warning)
-	default:
-		p.warn("%s, unless %s is false", warning, config.AutoRebalance)
-	}
-}
-
-func balancerWarning(leaders int) string {
-	return fmt.Sprintf("5 seconds later, the balancer will move up to %s to the preferred replicas",
-		text.Plural(leaders, "leader"))
-}
-
-// countImbalanced counts the partitions whose preferred replica could lead, but doesn't.
-func countImbalanced(c *state.Cluster) (count int) {
-	v := c.View()
-	allPartitions := engine.PartitionsOf(v, model.Subject{})
-	elections, _ := state.ToElect(v, model.PreferredStrategy, allPartitions)
-	for _, e := range elections {
-		if e.Error == model.ErrNone {
-			count++
-		}
-	}
-	return count
 }
