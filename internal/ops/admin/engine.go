@@ -18,10 +18,23 @@ type Engine interface {
 	// ID returns the engine's broker ID.
 	ID() int32
 
+	// Urgent returns a problem that affects clients and can't be handled while the engine is paused,
+	// such as "broker 2 is down". It returns "" if there is none.
+	Urgent(context.Context) (problem string, err error)
+
+	// Ask submits an admin request and waits for the response, however long the engine stays paused.
+	Ask(context.Context, model.Request) (model.Response, error)
+
+	takeoverCandidate
+	writeCoordinator
+}
+
+// A takeoverCandidate is an Engine before it becomes the controller.
+type takeoverCandidate interface {
 	// Settings returns the broker config that applies while the engine is the controller.
 	Settings() *config.Broker
 
-	// Fixes returns which of Kafka's bugs the engine doesn't have.
+	// Fixes returns the fixes for Kafka's bugs that are enabled in the engine.
 	Fixes() engine.Fixes
 
 	// Terms returns the conditions that the operator accepts with a takeover: notes on where the
@@ -31,21 +44,18 @@ type Engine interface {
 
 	// TakeOver starts taking over from the controller with the given broker ID.
 	TakeOver(from int32)
+}
 
-	// Urgent returns a problem that affects clients and can't be handled while the engine is paused,
-	// such as "broker 2 is down". It returns "" if there is none.
-	Urgent(context.Context) (problem string, err error)
-
-	// Ask submits an admin request and waits for the response, however long the engine stays paused.
-	Ask(context.Context, model.Request) (model.Response, error)
-
-	// AnnounceWrite must be called before a plan is written, with the paths of the znodes that the
-	// plan creates and the time at which it was made. If it returns an error, the plan must not be
-	// written. If mustStep is true, the plan deletes a topic during a pause, and the caller must call
-	// RequestStepped instead of writing it.
+// A writeCoordinator is an Engine that must hear of each plan before it is written to ZooKeeper. Call
+// AnnounceWrite first, and go on according to its result:
+//   - an error: don't write the plan
+//   - mustStep: the plan deletes a topic during a pause, so call RequestStepped instead of writing it
+//   - neither: write the plan, and call RetractWrite if nothing was written
+type writeCoordinator interface {
+	// AnnounceWrite takes the paths of the znodes that a plan creates, and the time at which it was made.
 	AnnounceWrite(ctx context.Context, created []string, plannedAt time.Time) (mustStep bool, err error)
 
-	// RetractWrite undoes AnnounceWrite if nothing was written.
+	// RetractWrite undoes AnnounceWrite.
 	RetractWrite(created []string)
 
 	// RequestStepped begins a topic's deletion in the engine's memory only, so that the operator can
@@ -54,14 +64,17 @@ type Engine interface {
 	RequestStepped(ctx context.Context, topic string) error
 }
 
-// viaEngine follows "via" in a plan whose request goes to the Engine.
+// viaEngine is the route of a request that goes to the Engine. A plan shows it as "via kstate's own controller".
 const viaEngine = "kstate's own controller"
 
 // checkEngineUrgentWork refuses a plan if the paused Engine has urgent work. ZooKeeper doesn't show the
 // effects of that work yet, so the plan can't have taken them into account.
 func (a *Administrator) checkEngineUrgentWork(p *Plan) error {
-	if a.Engine == nil || p.failover.isByEngine() {
+	if a.Engine == nil {
 		return nil
+	}
+	if p.failover.isByEngine() {
+		return nil // the plan starts a new term of the Engine, which reads the whole cluster afresh
 	}
 
 	const precondition = "the controller has nothing urgent to do"

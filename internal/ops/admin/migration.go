@@ -2,13 +2,11 @@ package admin
 
 import (
 	"fmt"
-	"math"
 
 	"kstate/internal/util/text"
 	"kstate/model"
 	"kstate/model/command"
 	"kstate/model/znode"
-	"kstate/zkwatch"
 )
 
 // During a migration to KRaft, a KRaft controller claims /controller and records its progress in
@@ -64,16 +62,14 @@ type migrationZnodes struct{ controller, epoch, migration model.Znode }
 // Texts that the cleanup and the rollback share.
 const (
 	nothingToRollBack    = "there is nothing to roll back"
-	noKRaftCheck         = "no KRaft controller and no broker in KRaft mode is in the way"
 	deletesMigrationOnly = "This will delete 1 znode, " + znode.MigrationPath + "."
 )
 
 // planCleanup plans to delete the /migration that an earlier migration has left behind.
 func (d *draft) planCleanup(m Migration, znodes migrationZnodes) {
 	d.plan.What = "remove what an earlier migration left behind"
-	d.checkNoKRaft(m)
-	brokersCanTakeOver := !blocksBrokers(znodes.controller)
-	d.check("a broker is the controller", brokersCanTakeOver, "%s", describeOwner(znodes.controller))
+	d.checkKRaftIsAbsent(m)
+	d.checkControllerBelongsToBrokers(znodes.controller)
 	if d.refused() {
 		return
 	}
@@ -82,55 +78,56 @@ func (d *draft) planCleanup(m Migration, znodes migrationZnodes) {
 		return
 	}
 
-	for _, warning := range m.Warnings {
-		d.warnOf(lossOfRecords, "%s", warning)
-	}
+	d.addMigrationWarnings(m)
 	d.plan.Outcome = deletesMigrationOnly
 	d.delete(znodes.migration)
 }
+
+// rollbackSteps says which steps of a rollback are still needed.
+type rollbackSteps struct {
+	forcesElection   bool // raise the controller epoch, and delete /controller
+	deletesMigration bool
+
+	storedEpoch  int32 // the value of /controller_epoch, or 0 if there is none
+	highestEpoch int32 // the highest controller epoch found anywhere
+}
+
+func remainingRollbackSteps(m Migration, znodes migrationZnodes) rollbackSteps {
+	storedEpoch, _ := znode.DecodeControllerEpoch(znodes.epoch.Path, znodes.epoch.Data)
+	return rollbackSteps{
+		forcesElection:   blocksBrokers(znodes.controller) || m.HighestEpoch > storedEpoch,
+		deletesMigration: !znodes.migration.Missing,
+		storedEpoch:      storedEpoch,
+		highestEpoch:     max(storedEpoch, m.HighestEpoch),
+	}
+}
+
+func (s rollbackSteps) hasWork() bool { return s.forcesElection || s.deletesMigration }
 
 // planRollback plans the steps of a rollback that are still needed.
 func (d *draft) planRollback(m Migration, znodes migrationZnodes, opt RollbackOptions) {
 	d.plan.Risk = command.MayLoseData // what was changed under KRaft may not be in ZooKeeper
 
-	storedEpoch, _ := znode.DecodeControllerEpoch(znodes.epoch.Path, znodes.epoch.Data) // 0 if there is none
-	highestEpoch := max(storedEpoch, m.HighestEpoch)
-	needsElection := blocksBrokers(znodes.controller) || highestEpoch > storedEpoch
-	hasWork := needsElection || !znodes.migration.Missing
-
-	// A KRaft controller that still runs would take over again. If kstate can't rule that out, the operator
-	// may vouch for it, because the cluster can be without a controller until the rollback is written.
-	operatorMustVouch := hasWork && m.Obstacle == "" && m.Unverified != ""
-	if operatorMustVouch && !opt.AcceptDataLoss {
-		d.refuse(noKRaftCheck,
-			"%s. If you are sure that all of them are stopped, pass --accept-data-loss", m.Unverified)
-	} else {
-		d.checkNoKRaft(m)
-	}
-	d.check("no topic would be emptied", len(m.TopicsWithoutID) == 0, "%s", describeLostTopicIDs(m.TopicsWithoutID))
-	if needsElection {
-		d.checkCanRaiseEpoch(highestEpoch)
-	}
+	steps := remainingRollbackSteps(m, znodes)
+	d.checkRollback(m, steps, opt)
 	if d.refused() {
 		return
 	}
-	if !hasWork {
-		d.planNothingToRollBack()
+	if !steps.hasWork() {
+		d.planNothingToRollBack() // unlike a cleanup, it may still wait for an earlier rollback to take effect
 		return
 	}
 
-	for _, warning := range m.Warnings {
-		d.warnOf(lossOfRecords, "%s", warning)
-	}
+	d.addMigrationWarnings(m)
 	d.warnOf(lossOfRecords, "anything the KRaft controllers had not yet written to ZooKeeper will be lost, "+
 		"such as the latest topics and ISR changes")
 
-	if needsElection {
-		d.forceElection(znodes, storedEpoch, highestEpoch+1)
+	if steps.forcesElection {
+		d.forceElection(znodes, steps.storedEpoch, steps.highestEpoch+1)
 	} else {
 		d.plan.Outcome = deletesMigrationOnly
 	}
-	if !znodes.migration.Missing {
+	if steps.deletesMigration {
 		d.delete(znodes.migration)
 	}
 
@@ -138,6 +135,12 @@ func (d *draft) planRollback(m Migration, znodes migrationZnodes, opt RollbackOp
 		"KRaft controller settings")
 	d.addNote("wait a minute before the first restart: " +
 		"a broker that has not heard from the new controller yet takes five minutes to stop")
+}
+
+func (d *draft) addMigrationWarnings(m Migration) {
+	for _, warning := range m.Warnings {
+		d.warnOf(lossOfRecords, "%s", warning)
+	}
 }
 
 // forceElection plans to store newEpoch and delete /controller, so that a broker becomes the
@@ -159,64 +162,9 @@ func (d *draft) forceElection(znodes migrationZnodes, storedEpoch, newEpoch int3
 	d.followRollback(newEpoch)
 }
 
-func (d *draft) checkNoKRaft(m Migration) {
-	switch {
-	case m.Obstacle != "":
-		d.refuse(noKRaftCheck, "%s", m.Obstacle)
-	case m.Unverified != "":
-		d.pass(noKRaftCheck, "none was found, but kstate has no controller address to query")
-	default:
-		d.pass(noKRaftCheck, "none was found")
-	}
-}
-
-// checkCanRaiseEpoch checks that kstate can write a controller epoch above the highest one.
-func (d *draft) checkCanRaiseEpoch(highest int32) {
-	// Check the permission now, because a failure later would leave the cluster without a controller.
-	if _, isLive := d.planner.Source.(*zkwatch.Conn); isLive {
-		grants := d.readACL(znode.ControllerEpochPath)
-		if why := d.planner.Settings.explainDenial(grants, "write"); why != "" {
-			d.refuse("kstate may write to ZooKeeper", "%s", why)
-		}
-	}
-
-	const increments = 2 // kstate adds 1, and so does the next controller
-	if highest > math.MaxInt32-increments {
-		d.refuse("the controller's epoch can be raised",
-			"the highest epoch is %d, and Kafka can't count further. Correct it in %s, %s, %s or the state of a partition",
-			highest, znode.ControllerEpochPath, znode.ControllerPath, znode.MigrationPath)
-	}
-}
-
 // blocksBrokers reports whether /controller keeps the brokers from electing a controller, because it is invalid
 // or belongs to a KRaft controller.
 func blocksBrokers(controller model.Znode) bool {
 	owner, err := znode.DecodeControllerRegistration(controller.Path, controller.Data)
 	return !controller.Missing && (err != nil || owner.IsKRaft())
-}
-
-// describeOwner says who owns /controller, as the evidence for a cleanup's check.
-func describeOwner(controller model.Znode) string {
-	owner, err := znode.DecodeControllerRegistration(controller.Path, controller.Data)
-	switch {
-	case controller.Missing:
-		return "there is no controller at the moment"
-	case err != nil:
-		return fmt.Sprintf("%s names no broker; omit --clean", controller.Path)
-	case owner.IsKRaft():
-		return fmt.Sprintf("%s belongs to KRaft controller %d; omit --clean", controller.Path, owner.Broker)
-	}
-	return fmt.Sprintf("it is broker %d", owner.Broker)
-}
-
-// describeLostTopicIDs explains why no controller may be elected while these topics lack their IDs. For
-// an empty list, it says that all is well.
-func describeLostTopicIDs(topics []string) string {
-	if len(topics) == 0 {
-		return "each has its id"
-	}
-	return fmt.Sprintf("these topics have lost their id: %s. The next controller would generate one, "+
-		"and the brokers would refuse to serve the topic. Write the old id back first, "+
-		"as topic_id in the znode below %s: kafka-topics.sh --describe shows it",
-		text.FirstOf(topics, maxNamesShown, ", "), znode.TopicsPath)
 }
