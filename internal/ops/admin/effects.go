@@ -61,6 +61,24 @@ func (e effect) String() string {
 	return description
 }
 
+// removed returns the brokers that the plan removes from a partition's replicas.
+func (e effect) removed() []int32 {
+	if e.to == nil {
+		return nil
+	}
+	return model.Without(e.from, e.to)
+}
+
+// hasRemovedReplicas reports whether the plan removes a replica of any partition.
+func (e *effects) hasRemovedReplicas() bool {
+	for _, partition := range e.partitions {
+		if len(partition.removed()) > 0 {
+			return true
+		}
+	}
+	return false
+}
+
 // addSimulation records the results of simulating the plan on a copy of the cluster. The views show the copy
 // before and after the simulation, and diff sums up the harm done on the way.
 func (e *effects) addSimulation(diff *whatif.Difference, before, after *model.View) {

@@ -30,38 +30,43 @@ const (
 	Refused               // the controller did not do it, or somebody undid it
 )
 
+// The usual values of Progress.State.
+const (
+	stateQueued    = "queued"    // the controller hasn't started
+	stateRunning   = "running"   // the controller has started
+	stateRequested = "requested" // kstate doesn't wait for the change to end
+	stateDone      = "done"
+	statePartly    = "partly"
+	stateRefused   = "refused"
+)
+
 // Progress describes the state of a change after it was written, as seen in ZooKeeper.
 type Progress struct {
-	// State is a one-word summary, such as "queued" (the controller hasn't started), "running" or
-	// "done". It is "requested" if kstate doesn't wait for the change to end.
-	State   string
-	Text    string // a sentence for the operator
 	Result  Result
-	Blocked bool // the change is waiting for the operator, e.g. to start a broker
-
-	// For elections and replica reorders, which run in batches of partitions.
-	Elections []ElectionOutcome       // per-partition results of the finished elections
-	Denied    []client.ReassignResult // partitions whose reorder the controller rejected
-	Missed    []leaders.Miss          // partitions that didn't end up as planned
-	Pending   []model.TopicPartition  // partitions that were unfinished when the batches ended
-	Batches   *command.BatchProgress  // nil unless the change runs in batches
-
-	// GiveBackCommands lists commands for the operator, without connection flags. They move leadership away
-	// from brokers that were elected, but don't serve their new partitions.
-	GiveBackCommands []string
+	State   string // one word for the operator, such as stateRunning; some changes have words of their own
+	Text    string // a sentence for the operator
+	Blocked bool   // the change is waiting for the operator, e.g. to start a broker
 
 	// For a running reassignment.
 	MovesDone  int // the number of partitions that have their target replicas
 	MovesTotal int // the number of partitions to reassign
 
-	// hasSeveralBatches is set if the change has several batches, apart from the first ones, which only test that
-	// the new leaders work.
-	hasSeveralBatches bool
+	// For elections and replica reorders, which run in batches of partitions.
+	Batches           *command.BatchProgress  // nil unless the change runs in batches
+	hasSeveralBatches bool                    // not counting the first ones, which only test the new leaders
+	Elections         []ElectionOutcome       // per-partition results of the finished elections
+	Denied            []client.ReassignResult // partitions whose reorder the controller rejected
+	Missed            []leaders.Miss          // partitions that didn't end up as planned
+	Pending           []model.TopicPartition  // partitions that were unfinished when the batches ended
+
+	// If a new leader doesn't serve its partitions, the operator can give them to another broker with these
+	// kstate commands. They lack the connection flags.
+	GiveBackCommands []string
 }
 
 // IsRoutine reports whether p only says that a change which normally takes moments is under way.
 func (p *Progress) IsRoutine() bool {
-	isUnderWay := p.State == "queued" || p.State == "running"
+	isUnderWay := p.State == stateQueued || p.State == stateRunning
 	takesLong := p.MovesTotal > 0 || p.hasSeveralBatches
 	return isUnderWay && !p.Blocked && !takesLong
 }
@@ -69,16 +74,16 @@ func (p *Progress) IsRoutine() bool {
 // IsFailure reports whether p is the last update on a change that has failed. Operation.Run then returns
 // an error that includes p.Text, so the caller needn't show both.
 func (p *Progress) IsFailure() bool {
-	if p.Result != Open {
+	if p.hasEnded() {
 		return p.Result != Done
 	}
 
-	// Batches that end without a result have failed, unless kstate chose not to wait for the last one.
-	batchesEnded := p.Batches != nil && p.Batches.Over
-	return batchesEnded && p.State != "requested"
+	// The batches may stop before the result is known. That is a failure, unless kstate chose not to wait.
+	batchesStopped := p.Batches != nil && p.Batches.Over
+	return batchesStopped && p.State != stateRequested
 }
 
-// hasEnded reports whether the change is known to be over. The receiver may be nil.
+// hasEnded reports whether it is known how the change ended. The receiver may be nil.
 func (p *Progress) hasEnded() bool { return p != nil && p.Result != Open }
 
 // summary returns the state and the text as one line.
@@ -92,41 +97,4 @@ type ElectionOutcome struct {
 	Error    string // the name of the error, or "" if the partition has the planned leader
 	Why      string // an explanation for the operator
 	Verified bool   // the broker has confirmed that it is the leader
-}
-
-const (
-	// requestEffectDelay is how long to wait for a request's effect once the request is gone.
-	requestEffectDelay = time.Second
-
-	// unseenRequestTimeout is how long to wait for a request to appear. After that, the controller
-	// is assumed to have removed it before it could be read.
-	unseenRequestTimeout = 3 * time.Second
-)
-
-// A requestTracker tracks a request znode, such as /admin/reassign_partitions, which the controller
-// deletes when it has finished the work.
-type requestTracker struct {
-	wasSeen      bool
-	missingSince time.Time // zero while the znode exists
-}
-
-// observe records whether the znode exists.
-func (r *requestTracker) observe(exists bool, now time.Time) {
-	if exists {
-		r.wasSeen = true
-		r.missingSince = time.Time{}
-	} else if r.missingSince.IsZero() {
-		r.missingSince = now
-	}
-}
-
-// isOver reports whether the request has been missing for so long that its effects must be visible.
-func (r *requestTracker) isOver(now time.Time) bool {
-	if r.missingSince.IsZero() {
-		return false
-	}
-	if r.wasSeen {
-		return now.Sub(r.missingSince) >= requestEffectDelay
-	}
-	return now.Sub(r.missingSince) >= unseenRequestTimeout
 }

@@ -1,7 +1,6 @@
 package admin
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -32,45 +31,44 @@ type reassignmentFollower struct {
 //
 //	1 of 2 partitions moved; orders-0: adding 3, removing 1, in sync 1,2
 func (f *reassignmentFollower) Poll(s *state.Cluster, now time.Time) Progress {
-	request, requestExists := s.Znode(znode.ReassignPartitionsPath)
+	_, requestExists := s.Znode(znode.ReassignPartitionsPath)
 	f.request.observe(requestExists, now)
 
-	status := f.status(s.View())
-	total := len(f.targets)
-	summary := f.summary(status.onTarget)
-	if status.firstMoving != "" {
-		return Progress{
-			State:      "running",
-			Text:       fmt.Sprintf("%s; %s", summary, cmp.Or(status.firstBlocked, status.firstMoving)),
-			Blocked:    status.firstBlocked != "",
-			MovesDone:  status.onTarget,
-			MovesTotal: total,
-		}
-	}
-
-	// No partition is moving, so the controller has either finished or not started yet.
-	hasFinished := status.onTarget == total && !(requestExists && f.isListedIn(request))
+	v := s.View()
+	counts := f.countPartitions(v)
 	switch {
-	case hasFinished:
-		if f.endedAt.IsZero() {
-			f.endedAt = now
-		}
-		return f.progressAfterMoves(s.View(), summary, now)
-	case requestExists && status.anyMoved:
-		return Progress{State: "running", Text: summary, MovesDone: status.onTarget, MovesTotal: total}
-	case requestExists:
-		return Progress{State: "queued", Text: fmt.Sprintf("requested; %s", summary)}
-	case !f.request.isOver(now): // the request or its effects may not be visible yet
-		return Progress{State: "queued", Text: summary}
+	case counts.moving > 0:
+		return f.progressWhileMoving(v, counts)
+	case counts.onTarget == len(f.targets) && !f.mayStillBeRequested(s):
+		return f.progressAfterMoves(v, now)
+	case f.request.isOver(now):
+		return f.progressAfterDroppedRequest(v, counts)
+	default:
+		return f.progressWhileWaiting(counts, requestExists)
 	}
+}
 
-	// The request is gone for good, and has left some partitions off their targets.
-	if status.onTarget == 0 {
-		why := fmt.Sprintf("the controller dropped the request and moved nothing: %s; see its log for the reason",
-			status.offTarget)
-		return Progress{State: "refused", Result: Refused, Text: why}
+// reassignmentCounts says where the partitions of a reassignmentFollower are.
+type reassignmentCounts struct {
+	moving   int // they are being reassigned
+	onTarget int // they have exactly their target replicas
+	moved    int // they are on target, but had other replicas at first
+}
+
+func (f *reassignmentFollower) countPartitions(v *model.View) (counts reassignmentCounts) {
+	for _, target := range f.targets {
+		current := v.Assignment(target.TopicPartition)
+		switch {
+		case current.IsBeingReassigned():
+			counts.moving++
+		case slices.Equal(current.Replicas, target.Replicas):
+			counts.onTarget++
+			if !slices.Equal(f.expected[target.TopicPartition].from, target.Replicas) {
+				counts.moved++
+			}
+		}
 	}
-	return Progress{State: "partly", Result: Partly, Text: fmt.Sprintf("%s; %s", summary, status.offTarget)}
+	return counts
 }
 
 func (f *reassignmentFollower) summary(onTarget int) string {
@@ -80,79 +78,122 @@ func (f *reassignmentFollower) summary(onTarget int) string {
 	return fmt.Sprintf("%d of %s moved", onTarget, text.Plural(len(f.targets), "partition"))
 }
 
-// A reassignmentStatus summarizes where the partitions of a reassignmentFollower are.
-type reassignmentStatus struct {
-	onTarget int  // the number of partitions that have exactly their target replicas
-	anyMoved bool // one of them had other replicas at first, so the controller has started
-
-	// Each of these describes one partition to the operator, or is "" if there is no such partition.
-	firstMoving  string // the first that is being reassigned
-	firstBlocked string // the first whose reassignment is waiting for a dead broker
-	offTarget    string // one that is neither moving nor on its target, preferably a deleted one
+// progressWhileWaiting describes reassignments of which none is moving, while the request still exists or
+// its effects may not be visible yet.
+func (f *reassignmentFollower) progressWhileWaiting(counts reassignmentCounts, requestExists bool) Progress {
+	summary := f.summary(counts.onTarget)
+	switch {
+	case !requestExists:
+		return Progress{State: stateQueued, Text: summary}
+	case counts.moved == 0:
+		return Progress{State: stateQueued, Text: fmt.Sprintf("requested; %s", summary)}
+	default:
+		return Progress{State: stateRunning, Text: summary, MovesDone: counts.onTarget, MovesTotal: len(f.targets)}
+	}
 }
 
-func (f *reassignmentFollower) status(v *model.View) (status reassignmentStatus) {
-	for _, move := range f.targets {
-		tp := move.TopicPartition
-		current := v.Assignment(tp)
-		switch {
-		case current.IsBeingReassigned():
-			if dead := deadTargets(v, current); dead != nil && status.firstBlocked == "" {
-				status.firstBlocked = fmt.Sprintf("%s is blocked: %s", tp, describeDeadTargets(dead))
-			}
-			if status.firstMoving == "" {
-				status.firstMoving = fmt.Sprintf("%s: adding %s, removing %s, in sync %s",
-					tp, model.IDsOrNone(current.Adding), model.IDsOrNone(current.Removing), isrText(v, tp))
-			}
-		case slices.Equal(current.Replicas, move.Replicas):
-			status.onTarget++
-			if !slices.Equal(f.expected[tp].from, move.Replicas) {
-				status.anyMoved = true
-			}
-		case len(current.Replicas) == 0:
-			status.offTarget = tp.String() + " is gone: someone deleted its topic"
-		case status.offTarget == "":
-			status.offTarget = fmt.Sprintf("%s is on %s", tp, model.IDsOrNone(current.Replicas))
+// progressWhileMoving describes reassignments of which some are running.
+func (f *reassignmentFollower) progressWhileMoving(v *model.View, counts reassignmentCounts) Progress {
+	detail, isBlocked := f.describeMovingPartition(v)
+	return Progress{
+		State:      stateRunning,
+		Text:       fmt.Sprintf("%s; %s", f.summary(counts.onTarget), detail),
+		Blocked:    isBlocked,
+		MovesDone:  counts.onTarget,
+		MovesTotal: len(f.targets),
+	}
+}
+
+// describeMovingPartition describes the first partition that is waiting for a dead broker, or else the first
+// that is moving. There must be one that is moving.
+func (f *reassignmentFollower) describeMovingPartition(v *model.View) (detail string, isBlocked bool) {
+	for _, target := range f.targets {
+		if dead := deadTargets(v, v.Assignment(target.TopicPartition)); dead != nil {
+			return fmt.Sprintf("%s is blocked: %s", target.TopicPartition, describeDeadTargets(dead)), true
 		}
 	}
-	return status
+
+	first := slices.IndexFunc(f.targets, func(target znode.PartitionReassignment) bool {
+		return v.Assignment(target.TopicPartition).IsBeingReassigned()
+	})
+	tp := f.targets[first].TopicPartition
+	current := v.Assignment(tp)
+	return fmt.Sprintf("%s: adding %s, removing %s, in sync %s",
+		tp, model.IDsOrNone(current.Adding), model.IDsOrNone(current.Removing), isrText(v, tp)), false
 }
 
-// progressAfterMoves describes reassignments that have all ended. They count as done only if each
-// partition that was predicted to have a leader has one.
-func (f *reassignmentFollower) progressAfterMoves(v *model.View, summary string, now time.Time) Progress {
+// progressAfterDroppedRequest describes a request that is gone for good, and has left partitions off their targets.
+func (f *reassignmentFollower) progressAfterDroppedRequest(v *model.View, counts reassignmentCounts) Progress {
+	example := f.describeOffTargetPartition(v)
+	if counts.onTarget == 0 {
+		why := fmt.Sprintf("the controller dropped the request and moved nothing: %s; see its log for the reason",
+			example)
+		return Progress{State: stateRefused, Result: Refused, Text: why}
+	}
+	summary := f.summary(counts.onTarget)
+	return Progress{State: statePartly, Result: Partly, Text: fmt.Sprintf("%s; %s", summary, example)}
+}
+
+// describeOffTargetPartition describes the last partition that was deleted, or else the first that isn't on target.
+func (f *reassignmentFollower) describeOffTargetPartition(v *model.View) string {
+	for _, target := range slices.Backward(f.targets) {
+		replicas := v.Assignment(target.TopicPartition).Replicas
+		if len(replicas) == 0 && len(target.Replicas) > 0 {
+			return fmt.Sprintf("%s is gone: someone deleted its topic", target.TopicPartition)
+		}
+	}
+	for _, target := range f.targets {
+		if replicas := v.Assignment(target.TopicPartition).Replicas; !slices.Equal(replicas, target.Replicas) {
+			return fmt.Sprintf("%s is on %s", target.TopicPartition, model.IDsOrNone(replicas))
+		}
+	}
+	return ""
+}
+
+// progressAfterMoves describes reassignments that have all reached their targets. They count as done only if
+// each partition that was predicted to have a leader has one.
+func (f *reassignmentFollower) progressAfterMoves(v *model.View, now time.Time) Progress {
+	if f.endedAt.IsZero() {
+		f.endedAt = now
+	}
+
 	var offline []model.TopicPartition
-	for _, move := range f.targets {
-		leader := f.expected[move.TopicPartition].leader
+	for _, target := range f.targets {
+		leader := f.expected[target.TopicPartition].leader
 		expectsLeader := leader != nil && *leader != model.NoLeader
-		if expectsLeader && !v.Partition(move.TopicPartition).IsOnline() {
-			offline = append(offline, move.TopicPartition)
+		if expectsLeader && !v.Partition(target.TopicPartition).IsOnline() {
+			offline = append(offline, target.TopicPartition)
 		}
 	}
 
+	summary := f.summary(len(f.targets))
 	switch {
 	case len(offline) == 0:
-		return Progress{State: "done", Result: Done, Text: summary}
+		return Progress{State: stateDone, Result: Done, Text: summary}
 	case now.Sub(f.endedAt) < leaderVisibleDelay:
-		return Progress{State: "running", Text: summary}
+		return Progress{State: stateRunning, Text: summary}
 	}
 
 	names := text.FirstOf(offline, maxListed, ", ")
 	whyArgs := finding.WhyArguments(model.PartitionAsSubject(offline[0]))
 	problem := fmt.Sprintf("%s, but there is no leader for %s. See: kstate why %s", summary, names, whyArgs)
-	return Progress{State: "partly", Result: Partly, Text: problem}
+	return Progress{State: statePartly, Result: Partly, Text: problem}
 }
 
-// isListedIn reports whether a request znode names one of f's partitions, or is invalid. That the
-// znode exists proves little, because other reassignments may keep it there for a long time.
-func (f *reassignmentFollower) isListedIn(request model.Znode) bool {
+// mayStillBeRequested reports whether the request znode names one of f's partitions, or can't be decoded.
+// That the znode exists proves little, because other reassignments may keep it there for a long time.
+func (f *reassignmentFollower) mayStillBeRequested(s *state.Cluster) bool {
+	request, exists := s.Znode(znode.ReassignPartitionsPath)
+	if !exists {
+		return false
+	}
 	entries, err := znode.DecodeReassignPartitions(request.Path, request.Data)
 	if err != nil {
 		return true
 	}
 	listed := setOf(partitionsOfMoves(entries))
-	return slices.ContainsFunc(f.targets, func(move znode.PartitionReassignment) bool {
-		return listed[move.TopicPartition]
+	return slices.ContainsFunc(f.targets, func(target znode.PartitionReassignment) bool {
+		return listed[target.TopicPartition]
 	})
 }
 

@@ -43,7 +43,7 @@ func (f *newPartitionsFollower) Poll(s *state.Cluster, now time.Time) Progress {
 		return Progress{State: "withdrawn", Result: Refused, Text: why}
 	}
 	if !exists {
-		return Progress{State: "queued", Text: "written, but not visible yet"}
+		return Progress{State: stateQueued, Text: "written, but not visible yet"}
 	}
 	return f.progressOfLeaders(s.View())
 }
@@ -64,9 +64,9 @@ func (f *newPartitionsFollower) progressOfLeaders(v *model.View) Progress {
 	total := int(f.to - f.from)
 	status := fmt.Sprintf("%d of %s with a leader", withLeader, text.Plural(total, "partition"))
 	if withLeader == total {
-		return Progress{State: "done", Result: Done, Text: status}
+		return Progress{State: stateDone, Result: Done, Text: status}
 	}
-	return Progress{State: "running", Text: fmt.Sprintf("%s; the first without one is %s", status, firstLeaderless)}
+	return Progress{State: stateRunning, Text: fmt.Sprintf("%s; the first without one is %s", status, firstLeaderless)}
 }
 
 // A deletionFollower follows a topic deletion. It delegates to an observe.Deletion once the request
@@ -115,5 +115,5 @@ func (f *deletionFollower) progressWithoutRequest(s *state.Cluster, now time.Tim
 	case f.request.isOver(now):
 		return Progress{State: string(observe.DeletionRefused), Result: Refused, Text: observe.WhyRequestVanished}
 	}
-	return Progress{State: "queued", Text: "written, but not visible yet"}
+	return Progress{State: stateQueued, Text: "written, but not visible yet"}
 }
