@@ -65,11 +65,14 @@ func (d *draft) engineElectionChanges(
 	// replicas first, which a single request can't do.
 	scope.kafkasChoice = true
 
-	elections, _ := d.planElections(cluster, strategy, scope)
+	forecast := d.forecastElections(cluster, strategy, scope)
+	d.addElectionForecast(cluster.View, forecast)
+
+	changes := forecast.leaderPlan.Changes
 	if !scope.onlyOffline {
-		return elections.Changes
+		return changes
 	}
-	return slices.DeleteFunc(elections.Changes, func(c command.LeaderChange) bool {
+	return slices.DeleteFunc(changes, func(c command.LeaderChange) bool {
 		return cluster.View.PartitionState(c.TopicPartition) != model.OfflinePartition
 	})
 }
@@ -99,15 +102,15 @@ func (f *engineElectionFollower) Poll(s *state.Cluster, now time.Time) Progress 
 	summary := fmt.Sprintf("%d of %s with the planned leader",
 		len(f.changes)-len(missed), text.Plural(len(f.changes), "partition"))
 	if len(missed) == 0 {
-		return Progress{State: "done", Result: Done, Text: summary}
+		return Progress{State: stateDone, Result: Done, Text: summary}
 	}
 
 	if f.missedSince.IsZero() {
 		f.missedSince = now
 	}
 	if now.Sub(f.missedSince) < engineElectionTimeout {
-		return Progress{State: "running", Text: summary}
+		return Progress{State: stateRunning, Text: summary}
 	}
 	names := text.FirstOf(missed, maxListed, ", ")
-	return Progress{State: "partly", Result: Partly, Text: fmt.Sprintf("%s; not %s", summary, names)}
+	return Progress{State: statePartly, Result: Partly, Text: fmt.Sprintf("%s; not %s", summary, names)}
 }

@@ -1,12 +1,8 @@
 package admin
 
 import (
-	"cmp"
 	"fmt"
-	"maps"
-	"slices"
 
-	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/leaders"
 	"kstate/internal/util/text"
 	"kstate/model"
@@ -14,7 +10,7 @@ import (
 )
 
 // This file plans preferred and unclean leader elections. Each exported method starts a draft (a plan under
-// construction) and calls draft.elect, which reads the partitions, predicts the result of each election and
+// construction) and calls draft.elect, which reads the partitions, forecasts the result of each election and
 // splits the elections into batches. Nothing is written here. A failed check refuses the plan, and is not an error.
 
 // Elect plans a preferred or unclean election for the given partitions of topic. If partitions is empty, it
@@ -90,14 +86,16 @@ func (d *draft) elect(strategy model.Strategy, scope electionScope, via string) 
 		return
 	}
 
-	leaderPlan, counts := d.planElections(cluster, strategy, scope)
+	forecast := d.forecastElections(cluster, strategy, scope)
+	d.addElectionForecast(cluster.View, forecast)
+	leaderPlan := forecast.leaderPlan
 	d.plan.Leaders = leaderPlan
 	d.plan.Instead = describeLosslessAlternative(cluster.View, leaderPlan)
 	if d.refused() {
 		return
 	}
 	if len(leaderPlan.Changes) == 0 {
-		d.plan.Nothing = whyNoElection(strategy, counts)
+		d.plan.Nothing = whyNoElection(forecast)
 		return
 	}
 
@@ -111,125 +109,7 @@ func (d *draft) elect(strategy model.Strategy, scope electionScope, via string) 
 	// After the last batch, the run reads the cluster again to see whether any election is still needed.
 	findRemaining := func(later *draft) (*model.View, *command.LeaderPlan) {
 		after := later.surveyElection(scope)
-		remaining, _ := later.planElections(after, strategy, scope)
-		return after.View, remaining
+		return after.View, later.forecastElections(after, strategy, scope).leaderPlan
 	}
 	d.planBatches(cluster, leaderPlan.Changes, via, findRemaining)
-}
-
-// partitionCounts divides the partitions in an election's scope into two groups.
-type partitionCounts struct {
-	eligible int // they get an election if they need one
-	skipped  int // they are being reassigned or have no state
-}
-
-// planElections returns the elections that the partitions in scope need. It adds their predicted results, and any
-// warnings, to the draft.
-func (d *draft) planElections(
-	cluster leaders.Cluster, strategy model.Strategy, scope electionScope,
-) (*command.LeaderPlan, partitionCounts) {
-	v := cluster.View
-	isPreferred := strategy == model.PreferredStrategy
-	inScope := d.partitionsInScope(v, scope)
-	elections, stateless := state.ToElect(v, strategy, inScope)
-
-	skipped := 0
-	if isPreferred && !scope.namesPartitions() {
-		notMoving := d.withoutMovingPartitions(v, elections)
-		skipped += len(elections) - len(notMoving)
-		elections = notMoving
-	}
-	if len(elections) > 0 {
-		d.addNoteOnUncheckedLeaders()
-	}
-
-	plan, elections := d.chooseLeaders(cluster, strategy, scope, elections)
-	leaderCounts := d.expectElections(v, elections)
-
-	// The effect on the balance is known only if v has the leaders of all the partitions of its topics.
-	coversWholeTopics := !scope.namesPartitions() || len(inScope) == v.PartitionCount()
-	if isPreferred && coversWholeTopics {
-		d.warnOfWorseBalance(v, leaderCounts, scope)
-	}
-	if failing := d.warnOfFailingElections(elections); failing > 0 {
-		d.plan.election.allFail = failing == len(elections)
-	}
-
-	skipped += d.skipStateless(stateless, inScope, scope)
-	return plan, partitionCounts{eligible: len(inScope) - skipped, skipped: skipped}
-}
-
-// skipStateless skips the partitions that have no state to elect a leader from, and returns their number. If the
-// operator has named them, or if there are no others in scope, it refuses the plan instead and returns 0.
-func (d *draft) skipStateless(stateless, inScope []model.TopicPartition, scope electionScope) (skipped int) {
-	if len(stateless) == 0 {
-		return 0
-	}
-
-	why := explainStateless(stateless)
-	if scope.namesPartitions() || len(stateless) == len(inScope) {
-		d.refuse("the partitions have a state", "%s", why)
-		return 0
-	}
-	d.addNote("%s skipped. %s", text.Plural(len(stateless), "partition"), why)
-	return len(stateless)
-}
-
-// chooseLeaders decides on the winner of each election. It skips an election whose winner must not lead, or would
-// discard a better log, and refuses the plan if that leaves none. It returns a plan of the changes and the skips,
-// and the elections that it has kept, updated with their winners.
-func (d *draft) chooseLeaders(
-	cluster leaders.Cluster, strategy model.Strategy, scope electionScope, elections []model.PreviewResult,
-) (plan *command.LeaderPlan, kept []model.PreviewResult) {
-	// In an unclean election, another replica may have more records than the one that Kafka would elect.
-	var betterLeaders map[model.TopicPartition]int32
-	if !scope.kafkasChoice {
-		betterLeaders = cluster.BetterLeaders(elections)
-	}
-
-	plan = &command.LeaderPlan{What: d.plan.What}
-	skippedByReason := map[string][]model.TopicPartition{}
-	for _, e := range elections {
-		change, whySkipped := cluster.ChangeFor(strategy, &e, betterLeaders)
-		if e.Error == model.ErrNone {
-			e.Verdict.Leader = change.Leader
-			whySkipped = cmp.Or(whySkipped, d.leaderObjection(e.TopicPartition, change.Leader))
-		}
-		if whySkipped != "" {
-			skippedByReason[whySkipped] = append(skippedByReason[whySkipped], e.TopicPartition)
-			continue
-		}
-
-		kept = append(kept, e)
-		plan.Changes = append(plan.Changes, change)
-	}
-
-	for _, why := range slices.Sorted(maps.Keys(skippedByReason)) {
-		skip := command.LeaderSkip{Why: why, Partitions: skippedByReason[why], Unmet: true}
-		plan.Skips = append(plan.Skips, skip)
-		if len(kept) == 0 {
-			d.refuse(newLeadersCheckName, "%s", &skip)
-		} else {
-			d.warn("%s", &skip)
-		}
-	}
-	return plan, kept
-}
-
-// withoutMovingPartitions skips the partitions that are being reassigned, because their first replica
-// may be a new one that is still catching up.
-func (d *draft) withoutMovingPartitions(v *model.View, elections []model.PreviewResult) (kept []model.PreviewResult) {
-	var moving []model.TopicPartition
-	for _, e := range elections {
-		if leaders.IsMoving(v.Partition(e.TopicPartition)) {
-			moving = append(moving, e.TopicPartition)
-		} else {
-			kept = append(kept, e)
-		}
-	}
-
-	if len(moving) > 0 {
-		d.addNote("%s", &command.LeaderSkip{Why: leaders.BeingMoved, Partitions: moving})
-	}
-	return kept
 }

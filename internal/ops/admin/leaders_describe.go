@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"kstate/internal/diagnose/leaders"
-	"kstate/internal/diagnose/rules"
 	"kstate/internal/util/text"
 	"kstate/model"
 	"kstate/model/command"
@@ -35,19 +34,21 @@ func WhyElectionUnavailable(s model.Strategy) string {
 }
 
 // whyNoElection says that none of the eligible partitions needs an election.
-func whyNoElection(strategy model.Strategy, counts partitionCounts) string {
-	isPreferred := strategy == model.PreferredStrategy
+func whyNoElection(f *electionForecast) string {
+	skipped := len(f.moving) + len(f.stateless)
+	eligible := len(f.inScope) - skipped
+
+	isPreferred := f.strategy == model.PreferredStrategy
 	switch {
-	case isPreferred && counts.skipped > 0:
-		return fmt.Sprintf("every eligible partition is already led by its preferred replica (%d checked)",
-			counts.eligible)
+	case isPreferred && skipped > 0:
+		return fmt.Sprintf("every eligible partition is already led by its preferred replica (%d checked)", eligible)
 	case isPreferred:
-		return fmt.Sprintf("every partition is already led by its preferred replica (%d checked)", counts.eligible)
-	case counts.skipped > 0:
+		return fmt.Sprintf("every partition is already led by its preferred replica (%d checked)", eligible)
+	case skipped > 0:
 		return fmt.Sprintf("an unclean election is not needed: every eligible partition has a live leader (%d)",
-			counts.eligible)
+			eligible)
 	}
-	return fmt.Sprintf("an unclean election is not needed: every partition has a live leader (%d)", counts.eligible)
+	return fmt.Sprintf("an unclean election is not needed: every partition has a live leader (%d)", eligible)
 }
 
 // explainStateless says why the partitions, of which there must be at least one, can't have an election.
@@ -109,21 +110,6 @@ func (d *draft) warnOfWorseBalance(v *model.View, counts []model.LeaderCount, sc
 			imbalance)
 	}
 	d.plan.warnOfKind(riskOfFailure, command.LessEvenWarning, warning)
-}
-
-// warnOfFailingElections warns of the elections that are predicted to fail, and returns their number.
-func (d *draft) warnOfFailingElections(elections []model.PreviewResult) int {
-	var failing []model.TopicPartition
-	for _, e := range elections {
-		if e.Error != model.ErrNone {
-			failing = append(failing, e.TopicPartition)
-		}
-	}
-	if len(failing) > 0 {
-		d.warn("no new leader can be elected right now for %s: %s",
-			text.Plural(len(failing), "partition"), rules.ListPartitions(failing))
-	}
-	return len(failing)
 }
 
 // describeLosslessAlternative returns a sentence that names brokers whose return would make the plan's

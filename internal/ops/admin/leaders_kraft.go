@@ -32,9 +32,9 @@ func (d *draft) kafkaElectionCommand(strategy model.Strategy, scope electionScop
 	tool := fmt.Sprintf("kafka-leader-election.sh --bootstrap-server HOST:PORT --election-type %s", strategy)
 	topic := finding.QuoteTopic(scope.topic)
 	switch {
-	case scope.broker != model.NoBroker:
+	case scope.isByBroker():
 		return ""
-	case scope.listed != nil:
+	case scope.isByList():
 		return tool + " --path-to-json-file FILE"
 	case scope.topic == "":
 		return tool + " --all-topic-partitions"

@@ -3,14 +3,11 @@ package admin
 import (
 	"cmp"
 	"fmt"
-	"slices"
 
 	"kstate/internal/diagnose/leaders"
 	"kstate/internal/ops/order"
-	"kstate/internal/util/text"
 	"kstate/model"
 	"kstate/model/command"
-	"kstate/model/finding"
 )
 
 // MoveLeaders plans a change of partition leaders, by reordering replicas and running elections. Depending on
@@ -19,23 +16,27 @@ import (
 // The plan sends requests to the brokers named by via, or writes znodes if via is empty. Unless it restores, it
 // saves the previous replica order to the file saveTo, or to a default file if saveTo is empty.
 func (p *Planner) MoveLeaders(cmd command.MoveLeaders, via, saveTo string) (*Plan, error) {
-	topic := cmd.Scope.Subject.Topic
-	d := p.newDraft("change leaders", topic)
+	d := p.newDraft("change leaders", cmd.Scope.Subject.Topic)
+	d.moveLeaders(cmd, via, saveTo)
+	return d.finish()
+}
+
+func (d *draft) moveLeaders(cmd command.MoveLeaders, via, saveTo string) {
 	d.plan.lossIsRequested = cmd.Unclean // allowing unclean elections accepts their loss
-	cluster := d.surveyTopicOrAll(topic, cmd.Partitions)
-	if d.err != nil { // a read has failed
-		return d.finish()
+	cluster := d.surveyTopicOrAll(cmd.Scope.Subject.Topic, cmd.Partitions)
+	if d.err != nil {
+		return
 	}
 
+	// Even a refused plan gets its title and details. Only the first reason for a refusal is recorded.
 	leaderPlan := leaders.Plan(cluster, cmd)
 	d.plan.What = leaderPlan.What
 	d.plan.Leaders = leaderPlan
-	if d.refused() { // by an earlier check, whose reason takes precedence
-		return d.finish()
-	}
-	if leaderPlan.Refused != "" {
+	if leaderPlan.Refused != "" && !d.refused() {
 		d.refuse("the leaders can be changed", "%s", leaderPlan.Refused)
-		return d.finish()
+	}
+	if d.refused() {
+		return
 	}
 
 	d.describeLeaders(leaderPlan)
@@ -51,17 +52,15 @@ func (p *Planner) MoveLeaders(cmd command.MoveLeaders, via, saveTo string) (*Pla
 	} else {
 		d.planLeaderChanges(cluster, cmd, leaderPlan, via)
 	}
-	return d.finish()
 }
 
 // planUnchangedLeaders completes a plan that has no leader to change.
 func (d *draft) planUnchangedLeaders(cmd command.MoveLeaders, leaderPlan *command.LeaderPlan) {
 	// A balance only concerns the present. The other goals promise a lasting replica order, on which the
 	// operator's next step may rely. They are refused if a pending reassignment is about to change it.
-	if cmd.Goal != command.BalanceLeaders {
-		if ok := d.checkNoQueuedMoves(cmd.Scope.Subject.Topic); !ok {
-			return
-		}
+	promisesOrder := cmd.Goal != command.BalanceLeaders
+	if promisesOrder && !d.checkNoQueuedMoves(cmd.Scope.Subject.Topic) {
+		return
 	}
 	d.plan.Nothing = leaderPlan.Outcome // the reason why there is nothing to do
 }
@@ -74,7 +73,7 @@ func (d *draft) planLeaderChanges(
 	if leaderPlan.LosesRecords() {
 		d.plan.Risk = command.MayLoseData
 		d.plan.Instead = describeLosslessAlternative(cluster.View, leaderPlan)
-		d.requireRequest(via, nameUncleanElection(cmd))
+		d.requireRequestForUncleanMove(cmd, via)
 	}
 	d.addNoteOnUncheckedLeaders()
 
@@ -86,12 +85,14 @@ func (d *draft) planLeaderChanges(
 	d.planBatches(cluster, leaderPlan.Changes, via, findRemaining)
 }
 
-// nameUncleanElection returns the subject of a sentence such as "... can't be requested through ZooKeeper".
-func nameUncleanElection(cmd command.MoveLeaders) string {
+// requireRequestForUncleanMove refuses the plan unless the route can carry an unclean election: "an unclean
+// election of broker 2, which is not in sync, can't be requested through ZooKeeper".
+func (d *draft) requireRequestForUncleanMove(cmd command.MoveLeaders, via string) {
+	newLeader := "the new leader"
 	if cmd.Goal == command.NamedLeader {
-		return fmt.Sprintf("an unclean election of broker %d, which is not in sync,", cmd.Leader)
+		newLeader = fmt.Sprintf("broker %d", cmd.Leader)
 	}
-	return "an unclean election of the new leader, which is not in sync,"
+	d.requireRequest(via, fmt.Sprintf("an unclean election of %s, which is not in sync,", newLeader))
 }
 
 // Restore plans to restore the replica order saved in f.
@@ -104,65 +105,4 @@ func (p *Planner) Restore(f *order.File, via string) (*Plan, error) {
 		return d.finish()
 	}
 	return p.MoveLeaders(command.MoveLeaders{Goal: command.RestoreLeaders, Order: f.Order}, via, "")
-}
-
-// describeLeaders adds the warnings, skipped partitions and expected results of a leader plan.
-func (d *draft) describeLeaders(plan *command.LeaderPlan) {
-	d.plan.Warnings = append(d.plan.Warnings, command.OtherWarnings(plan.Warnings...)...)
-	for i := range plan.Skips {
-		if skip := &plan.Skips[i]; skip.Unmet { // the skipped partitions miss the goal
-			d.warn("%s", skip)
-		} else {
-			d.addNote("%s", skip)
-		}
-	}
-
-	if len(plan.Changes) > 0 {
-		d.expectLeaderCounts(plan)
-		d.expectLeaderChanges(plan)
-	}
-}
-
-// expectLeaderCounts adds an expected result for each broker whose leader count changes:
-//
-//	broker 2: 12 -> 0 leaders
-func (d *draft) expectLeaderCounts(plan *command.LeaderPlan) {
-	subject := plan.Command.Scope.Subject
-	hasLimitedScope := subject.Topic != "" || subject.Kind == model.BrokerSubject
-
-	for _, b := range plan.Brokers {
-		if b.Before == b.After {
-			continue
-		}
-		after := text.Plural(b.After, "leader")
-		if hasLimitedScope { // a broker whose count drops to 0 may still lead other partitions
-			d.expect("broker %d: %d -> %s among the chosen partitions", b.Broker, b.Before, after)
-		} else {
-			d.expect("broker %d: %d -> %s", b.Broker, b.Before, after)
-		}
-	}
-}
-
-// changesShown limits the list of partitions, because the counts by broker say more than a long list.
-const changesShown = 10
-
-// expectLeaderChanges adds an expected result for each of the first few partitions, and for every unclean election.
-func (d *draft) expectLeaderChanges(plan *command.LeaderPlan) {
-	changes := slices.Clone(plan.Changes)
-	slices.SortStableFunc(changes, func(a, b command.LeaderChange) int {
-		return finding.InternalLast(a.Topic, b.Topic)
-	})
-
-	omitted := 0
-	for i := range changes {
-		if i < changesShown || changes[i].Unclean {
-			d.plan.expectFor(changes[i].TopicPartition, "%s", changes[i].Result())
-		} else {
-			omitted++
-		}
-	}
-	if omitted > 0 {
-		rest := "and " + text.Plural(omitted, "more partition")
-		d.plan.addExpectation(command.Expectation{Kind: command.OmittedExpectation, Text: rest})
-	}
 }

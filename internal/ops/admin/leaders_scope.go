@@ -8,34 +8,67 @@ import (
 	"kstate/model"
 )
 
-// An electionScope selects the partitions for an election: by topic and partitions, by list, or by broker.
-// Always set broker, because its zero value means broker 0.
+// An electionScope selects the partitions for an election in one of three ways, and holds the election's options.
 type electionScope struct {
-	topic      string                 // empty means all topics
-	partitions []int32                // partitions of topic; empty means all
-	listed     []model.TopicPartition // a sorted list to use instead of topic and partitions
-	broker     int32                  // only partitions with a replica on this broker, unless model.NoBroker
+	// By topic.
+	topic      string  // empty means all topics
+	partitions []int32 // empty means all of the topic's
 
-	onlyOffline  bool // only offline partitions; applied by electInEngine alone
+	// By list.
+	listed []model.TopicPartition // sorted
+
+	// By broker.
+	broker int32 // selects the partitions with a replica on it; must be model.NoBroker for the other two ways
+
+	// Options.
+	onlyOffline  bool // an election in kstate's own controller leaves out the partitions that are online
 	kafkasChoice bool // an unclean election takes the replica that Kafka would, even if another has more records
 }
 
-// namesPartitions reports whether the operator has named each partition.
-func (s electionScope) namesPartitions() bool { return len(s.partitions) > 0 || len(s.listed) > 0 }
+func (s electionScope) isByList() bool   { return len(s.listed) > 0 }
+func (s electionScope) isByBroker() bool { return s.broker != model.NoBroker }
 
-// has reports whether the scope includes tp. It assumes that tp's topic is in scope, and ignores s.broker.
-func (s electionScope) has(tp model.TopicPartition) bool {
-	if s.listed != nil {
-		_, found := slices.BinarySearchFunc(s.listed, tp, model.TopicPartition.Compare)
-		return found
+// namesPartitions reports whether the operator has named each partition.
+func (s electionScope) namesPartitions() bool { return s.isByList() || len(s.partitions) > 0 }
+
+// lists reports whether tp is in the scope's list.
+func (s electionScope) lists(tp model.TopicPartition) bool {
+	_, found := slices.BinarySearchFunc(s.listed, tp, model.TopicPartition.Compare)
+	return found
+}
+
+// partitionsIn returns the selected partitions, except for those of topics that are being deleted. The view
+// must come from surveyElection, which reads only the selected topics.
+func (s electionScope) partitionsIn(v *model.View) (selected []model.TopicPartition) {
+	for t := range v.Topics() {
+		if v.IsQueued(t.Name) { // for deletion
+			continue
+		}
+		for n, p := range t.Partitions() {
+			if tp := model.TP(t.Name, n); s.selects(tp, p) {
+				selected = append(selected, tp)
+			}
+		}
 	}
-	return len(s.partitions) == 0 || slices.Contains(s.partitions, tp.Partition)
+	return selected
+}
+
+// selects reports whether the scope includes a partition of one of the selected topics.
+func (s electionScope) selects(tp model.TopicPartition, p *model.Partition) bool {
+	switch {
+	case s.isByList():
+		return s.lists(tp)
+	case s.isByBroker():
+		return slices.Contains(p.Assignment.Replicas, s.broker)
+	default:
+		return len(s.partitions) == 0 || slices.Contains(s.partitions, tp.Partition)
+	}
 }
 
 // surveyElection checks that the topics and partitions in scope exist, and surveys them: it reads their
 // znodes, along with those of the brokers and the pending requests.
 func (d *draft) surveyElection(scope electionScope) leaders.Cluster {
-	if scope.listed == nil {
+	if !scope.isByList() {
 		return d.surveyTopicOrAll(scope.topic, scope.partitions)
 	}
 
@@ -47,7 +80,7 @@ func (d *draft) surveyElection(scope electionScope) leaders.Cluster {
 	for _, topic := range topics {
 		d.checkPartitions(topic, partitionsByTopic[topic])
 	}
-	return d.survey(topics, scope.has)
+	return d.survey(topics, scope.lists)
 }
 
 // surveyTopicOrAll is like surveyElection for partitions of one topic, or for the whole cluster if
@@ -57,8 +90,9 @@ func (d *draft) surveyTopicOrAll(topic string, partitions []int32) leaders.Clust
 		return d.surveyAll()
 	}
 	d.checkPartitions(topic, partitions)
-	scope := electionScope{topic: topic, partitions: partitions, broker: model.NoBroker}
-	return d.survey([]string{topic}, scope.has)
+	return d.survey([]string{topic}, func(tp model.TopicPartition) bool {
+		return len(partitions) == 0 || slices.Contains(partitions, tp.Partition)
+	})
 }
 
 // checkPartitions refuses the plan unless a topic exists, isn't being deleted and has the given partitions.
@@ -72,25 +106,4 @@ func (d *draft) checkPartitions(topic string, partitions []int32) {
 			d.refuse("the partitions exist", "there is no partition %s", model.TP(topic, n))
 		}
 	}
-}
-
-// partitionsInScope returns the partitions of v that scope selects. It skips the topics that are
-// being deleted, and adds a note for each.
-func (d *draft) partitionsInScope(v *model.View, scope electionScope) (inScope []model.TopicPartition) {
-	for t := range v.Topics() {
-		if v.IsQueued(t.Name) {
-			d.addNote("skipping %s because it is being deleted", t.Name)
-			continue
-		}
-		for n, p := range t.Partitions() {
-			tp := model.TP(t.Name, n)
-			if !scope.has(tp) {
-				continue
-			}
-			if scope.broker == model.NoBroker || slices.Contains(p.Assignment.Replicas, scope.broker) {
-				inScope = append(inScope, tp)
-			}
-		}
-	}
-	return inScope
 }
