@@ -104,6 +104,12 @@ func (p *Plan) clearActions() {
 	p.newFollower = nil
 }
 
+// needsNoWrite reports whether planning has found nothing to change. The field Nothing then says why.
+func (p *Plan) needsNoWrite() bool { return p.Nothing != "" }
+
+// awaitsEarlierWork reports whether an earlier command has requested the same change, which is still running.
+func (p *Plan) awaitsEarlierWork() bool { return UnderWay(&p.Plan) }
+
 // hasWritesOrRequest reports whether a plan without batches writes or sends anything besides a throttle.
 func (p *Plan) hasWritesOrRequest() bool { return len(p.Writes) > 0 || p.ControllerRequest != nil }
 
@@ -146,17 +152,6 @@ func opsOf(p *Plan) []model.Op {
 		ops = append(ops, p.Writes[i].Op)
 	}
 	return ops
-}
-
-// pathsToCreate returns the znodes that the plan's transaction creates.
-func (p *Plan) pathsToCreate() []string {
-	var paths []string
-	for i := range p.Writes {
-		if op := &p.Writes[i].Op; op.Kind == model.OpCreate {
-			paths = append(paths, op.Path)
-		}
-	}
-	return paths
 }
 
 // topicsOf returns the topics of the partitions, sorted and without duplicates.
