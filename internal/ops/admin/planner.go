@@ -33,7 +33,7 @@ type Planner struct {
 	progressCtx context.Context // carries the progress display for long reads; may be nil
 	planCount   atomic.Uint64   // the number of the latest plan
 
-	// A change is planned a second time after the operator has confirmed it. Operation.makePlan sets
+	// A change is planned a second time after the operator has confirmed it. Operation.loadPlannerInputs sets
 	// these before each plan, so that the second plan repeats the choices of the first.
 	random    io.Reader           // the source of randomID; nil means crypto/rand
 	confirmed *command.LeaderPlan // the first plan's leader changes, while the second is being made

@@ -12,7 +12,6 @@ import (
 	"kstate/internal/cluster/probe"
 	"kstate/internal/cluster/source"
 	"kstate/internal/diagnose/whatif"
-	"kstate/internal/util/progress"
 	"kstate/zkwatch"
 )
 
@@ -26,7 +25,7 @@ type PlanFunc func(*Planner) (*Plan, error)
 // Prepare plans a change from current data and tests it on a simulated copy of the cluster. It must
 // not be called while another plan is being built or written.
 func (a *Administrator) Prepare(planFunc PlanFunc) (*Operation, error) {
-	return makeFirstPlan(&Operation{admin: a, planFunc: planFunc})
+	return a.newOperation(planFunc, queryOptions{})
 }
 
 // PrepareForTopic is like Prepare, but queries the brokers about only one topic, unless their responses suggest
@@ -34,20 +33,21 @@ func (a *Administrator) Prepare(planFunc PlanFunc) (*Operation, error) {
 // must not be used for a change that deletes logs or moves leaders.
 func (a *Administrator) PrepareForTopic(topic string, planFunc PlanFunc) (*Operation, error) {
 	extent := source.Extent{Topics: func(name string) bool { return name == topic }}
-	return makeFirstPlan(&Operation{admin: a, planFunc: planFunc, queryExtent: extent})
+	return a.newOperation(planFunc, queryOptions{extent: extent})
 }
 
 // PrepareSharing is like Prepare, but reuses the brokers' responses in round if they are recent. Otherwise it
 // queries the brokers and updates round. The recheck always queries them again.
 func (a *Administrator) PrepareSharing(round *SharedRound, planFunc PlanFunc) (*Operation, error) {
-	return makeFirstPlan(&Operation{admin: a, planFunc: planFunc, sharedRound: round})
+	return a.newOperation(planFunc, queryOptions{shared: round})
 }
 
-// makeFirstPlan seeds op's random choices, plans the change, and returns op with its plan.
-func makeFirstPlan(op *Operation) (*Operation, error) {
+// newOperation returns an operation with its first plan.
+func (a *Administrator) newOperation(planFunc PlanFunc, queries queryOptions) (*Operation, error) {
+	op := &Operation{admin: a, planFunc: planFunc, queries: queries}
 	_, _ = rand.Read(op.seed[:]) // never fails
 
-	plan, err := op.makePlan()
+	plan, err := op.planAndTest()
 	if err != nil {
 		return nil, err
 	}
@@ -58,71 +58,83 @@ func makeFirstPlan(op *Operation) (*Operation, error) {
 
 // recheck plans and tests the change again. If the outcome is still the confirmed one, the new plan
 // replaces the old one, because its transaction has the current znode versions.
-func (c *Operation) recheck() error {
-	fresh, err := c.makePlan()
-	err = cmp.Or(c.admin.Ctx.Err(), err) // an interruption takes precedence
+func (op *Operation) recheck() error {
+	fresh, err := op.planAndTest()
+	err = cmp.Or(op.admin.Ctx.Err(), err) // an interruption takes precedence
 	if err != nil {
 		return fmt.Errorf("nothing was written because the plan could not be checked again: %w", err)
 	}
 
-	confirmed := c.plan
+	confirmed := op.plan
 	expected := withoutEndedMoves(confirmed, fresh)
 	if difference := whatChanged(expected, fresh); difference != "" {
 		return fmt.Errorf("nothing was written because the cluster has changed since the plan: %s. Try again to see the new plan",
 			difference)
 	}
 
-	// Keep what the operator has seen: the plan's number, and the file that saves the old replica order.
-	// A default file name contains the time, so the new plan may have chosen another.
-	fresh.Number = confirmed.Number
-	fresh.OrderFile = confirmed.OrderFile
-	fresh.election.orderFile = confirmed.election.orderFile
-
-	// Remove a replication throttle afterwards only if the operator has confirmed that too.
-	fresh.throttle.cleansUp = fresh.throttle.cleansUp && confirmed.throttle.cleansUp
-
-	c.plan = fresh
+	fresh.keepConfirmedDetails(confirmed)
+	op.plan = fresh
 	return nil
 }
 
-// hasFirstPlan reports whether c has been planned before, as it has during the recheck.
-func (c *Operation) hasFirstPlan() bool { return c.plan != nil }
+// keepConfirmedDetails gives a rechecked plan the details that the operator has seen in the confirmed one.
+func (p *Plan) keepConfirmedDetails(confirmed *Plan) {
+	p.Number = confirmed.Number
 
-// makePlan builds and tests a plan from current data. It doesn't change c.plan.
-func (c *Operation) makePlan() (*Plan, error) {
-	plan, err := c.tryPlan()
+	// The default name of the file for the old replica order contains the time, so p may have chosen another.
+	p.OrderFile = confirmed.OrderFile                   // the path that the operator sees
+	p.election.orderFile = confirmed.election.orderFile // the file that kstate writes
+
+	// Remove a replication throttle afterwards only if the operator has confirmed that too.
+	p.throttle.cleansUp = p.throttle.cleansUp && confirmed.throttle.cleansUp
+}
+
+// hasFirstPlan reports whether op has been planned before, as it has during the recheck.
+func (op *Operation) hasFirstPlan() bool { return op.plan != nil }
+
+// planAndTest returns a tested plan from current data, and doesn't change op.plan. If the brokers' responses about
+// one topic aren't enough, it starts over, and op queries them about all topics from then on.
+func (op *Operation) planAndTest() (*Plan, error) {
+	plan, err := op.planAndTestOnce()
 	if errors.Is(err, probe.ErrNeedsAllTopics) {
-		c.queryExtent = source.ControllerZnodes // includes all topics
-		return c.tryPlan()
+		allTopics := source.ControllerZnodes
+		op.queries.extent = allTopics
+		return op.planAndTestOnce()
 	}
 	return plan, err
 }
 
-// tryPlan is one attempt of makePlan.
-func (c *Operation) tryPlan() (*Plan, error) {
-	if err := c.resetPlanner(); err != nil {
+func (op *Operation) planAndTestOnce() (*Plan, error) {
+	if err := op.loadPlannerInputs(); err != nil {
 		return nil, err
 	}
-
-	plan, err := c.planFunc(c.admin.Planner)
-	if err == nil {
-		err = c.admin.checkAndSimulate(plan)
-	}
-	if err == nil {
-		plan.sortWarnings()
-		return plan, nil
+	plan, err := op.planFunc(op.admin.Planner)
+	if err != nil {
+		return nil, wrapUnknownReadError(err)
 	}
 
 	// The simulated copy is read after the plan was made, so a conflict in it means that a znode has
 	// changed in between.
+	err = op.admin.checkAndSimulate(plan)
 	if e, ok := errors.AsType[*whatif.WriteError](err); ok && e.Conflict() {
 		plan.refuseAndClear("the cluster has not changed since the plan", e.Path+" changed during planning; try again")
 		return plan, nil
 	}
-	if _, ok := errors.AsType[*ReadError](err); ok {
-		return plan, source.Unknown(err) // the cluster's state could not be determined
+	if err != nil {
+		return nil, wrapUnknownReadError(err)
 	}
-	return plan, err
+
+	plan.sortWarnings()
+	return plan, nil
+}
+
+// wrapUnknownReadError wraps err in a source.UnknownError if a znode couldn't be read, which leaves the cluster's
+// state unknown. It returns any other error unchanged.
+func wrapUnknownReadError(err error) error {
+	if _, ok := errors.AsType[*ReadError](err); ok {
+		return source.Unknown(err)
+	}
+	return err
 }
 
 // checkAndSimulate runs the checks that all kinds of plan share, and then the preflight, which tests the
@@ -132,8 +144,7 @@ func (a *Administrator) checkAndSimulate(plan *Plan) error {
 		return err
 	}
 
-	hasNothingToDo := plan.Nothing != ""
-	if plan.Refused() != "" || hasNothingToDo {
+	if plan.Refused() != "" || plan.needsNoWrite() {
 		return nil
 	}
 
@@ -143,19 +154,19 @@ func (a *Administrator) checkAndSimulate(plan *Plan) error {
 	return a.preflight(plan)
 }
 
-// resetPlanner gives the Planner this operation's random choices and up-to-date inputs.
-func (c *Operation) resetPlanner() error {
-	a := c.admin
-	a.Planner.random = mathrand.NewChaCha8(c.seed)
+// loadPlannerInputs gives the Planner, which all operations share, op's random choices and up-to-date inputs.
+func (op *Operation) loadPlannerInputs() error {
+	a := op.admin
+	a.Planner.random = mathrand.NewChaCha8(op.seed)
 	a.Planner.confirmed = nil
-	if c.hasFirstPlan() {
-		a.Planner.confirmed = c.plan.Leaders
+	if op.hasFirstPlan() {
+		a.Planner.confirmed = op.plan.Leaders
 	}
 	if a.Engine != nil {
 		a.Planner.Settings.Broker = a.Engine.Settings()
 	}
 
-	if err := c.loadBrokerResponses(); err != nil {
+	if err := op.loadBrokerResponses(); err != nil {
 		return err
 	}
 	return syncZooKeeper(a.Ctx, a.Conn)
@@ -172,24 +183,3 @@ func syncZooKeeper(ctx context.Context, conn *zkwatch.Conn) error {
 	}
 	return nil
 }
-
-// The stages of making a plan, in order. The progress indicator shows the last one that has been reached.
-const (
-	planStarted    = iota
-	planMade       // the plan is ready to be simulated
-	clusterRead    // the znodes for the simulated copy have been read
-	writeTried     // a new controller has been tested on the plan's writes alone
-	changeTried    // the copy's controller has carried out the plan
-	successorTried // a new controller has been tested on the final state
-	planChecked    // the results have been added to the plan
-)
-
-// CountStages starts a progress indicator that shows which stage of planning is running. The caller
-// must end the returned task to stop it.
-func (a *Administrator) CountStages() *progress.Task {
-	a.planningProgress = progress.Begin(a.Ctx, "planning and testing on a copy", progress.Stages)
-	a.reportStage(planStarted)
-	return a.planningProgress
-}
-
-func (a *Administrator) reportStage(stage int) { a.planningProgress.Set(stage, planChecked) }

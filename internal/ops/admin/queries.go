@@ -1,8 +1,8 @@
 package admin
 
 import (
+	"context"
 	"errors"
-	"time"
 
 	"kstate/internal/cluster/probe"
 	"kstate/internal/cluster/source"
@@ -10,8 +10,13 @@ import (
 )
 
 // Before each plan, kstate queries the brokers for what ZooKeeper doesn't show, such as their logs and settings.
-// A round of queries normally covers all topics and serves one plan. PrepareForTopic limits a round to one
-// topic, and PrepareSharing lets several plans use the same round.
+// A round of queries normally covers all topics and serves one plan.
+
+// queryOptions saves work on the queries for an operation's plans. The zero value asks for a full round each time.
+type queryOptions struct {
+	extent source.Extent // the topics to query the brokers about; see PrepareForTopic
+	shared *SharedRound  // an earlier round to reuse; see PrepareSharing; may be nil
+}
 
 // A queryResult is what one round of queries has shown.
 type queryResult struct {
@@ -24,74 +29,39 @@ type queryResult struct {
 // omitsTopics reports whether the responses cover only some of the topics.
 func (r queryResult) omitsTopics() bool { return r.queried != nil && len(r.queriedSnapshot.Unread) > 0 }
 
-// mayHaveLastCopies reports whether an unfinished deletion may have left some replica with the last copy
-// of a partition's records.
-func (r queryResult) mayHaveLastCopies() bool {
-	if r.queried == nil {
-		return false
-	}
-	return len(lastCopiesIn(decodedSnapshot{snap: r.queriedSnapshot, cluster: r.queried})) > 0
-}
-
-// A SharedRound lets the plans of one command share a round of queries. It is not safe for concurrent use.
-type SharedRound struct {
-	// MaxAge is how long after a round its responses may be used for another plan.
-	MaxAge time.Duration
-
-	result  queryResult
-	endedAt time.Time // zero if there is nothing to share
-}
-
-// isUsable reports whether s has responses for another plan. A nil SharedRound has none.
-func (s *SharedRound) isUsable() bool {
-	return s != nil && !s.endedAt.IsZero() && time.Since(s.endedAt) < s.MaxAge
-}
-
-// saveIfShareable keeps result for later plans, if it is safe to share. It does nothing if s is nil.
-func (s *SharedRound) saveIfShareable(result queryResult) {
-	if s == nil {
-		return
-	}
-
-	// Each deletion changes which last copies are at risk, and that decides whether a script may go on,
-	// so the next plan needs its own responses.
-	if result.mayHaveLastCopies() {
-		s.endedAt = time.Time{}
-		return
-	}
-	s.result = result
-	s.endedAt = time.Now()
-}
-
-// loadBrokerResponses gives the Planner the responses for c's next plan. Only the first plan may use shared
+// loadBrokerResponses gives the Planner the responses for op's next plan. Only the first plan may use shared
 // ones: the recheck before the write needs current ones.
-func (c *Operation) loadBrokerResponses() error {
-	a := c.admin
-	if !c.hasFirstPlan() && c.sharedRound.isUsable() {
-		a.useResponses(c.sharedRound.result)
+func (op *Operation) loadBrokerResponses() error {
+	a := op.admin
+	if !op.hasFirstPlan() && op.queries.shared.isUsable() {
+		a.useQueryResult(op.queries.shared.result)
 		return nil
 	}
 
-	if err := a.queryBrokersAbout(c.queryExtent); err != nil {
+	if err := a.queryBrokersAbout(op.queries.extent); err != nil {
 		return err
 	}
-	c.sharedRound.saveIfShareable(a.Planner.queryResult)
+	op.queries.shared.saveIfShareable(a.Planner.queryResult)
 	return nil
 }
 
-// queryBrokersAbout gives the Planner the brokers' current responses, or those in the saved snapshot. A
-// failure to query them is not an error, because the plan warns of it.
+// queryBrokersAbout runs a round of queries, and bases the Planner's next plan on its result.
 func (a *Administrator) queryBrokersAbout(extent source.Extent) error {
-	var result queryResult
-	var err error
+	result, err := a.runQueryRound(extent)
+	a.useQueryResult(result) // even after an error, so that the Planner doesn't keep outdated responses
+	return err
+}
+
+// runQueryRound returns the brokers' current responses, or those in the saved snapshot. The result is empty if
+// kstate can't or must not query them.
+func (a *Administrator) runQueryRound(extent source.Extent) (queryResult, error) {
 	switch {
 	case a.SavedSnapshot != nil:
-		result = a.responsesIn(a.SavedSnapshot)
+		return decodeQueryResult(a.Ctx, a.SavedSnapshot), nil
 	case a.canQueryBrokers():
-		result, err = a.queryLiveBrokers(extent)
+		return a.queryLiveBrokers(extent)
 	}
-	a.useResponses(result)
-	return err
+	return queryResult{}, nil
 }
 
 // canQueryBrokers reports whether kstate is able to query the brokers, and the operator hasn't turned that off.
@@ -99,8 +69,9 @@ func (a *Administrator) canQueryBrokers() bool {
 	return a.Probe != nil && (a.ProbeOff == nil || !a.ProbeOff())
 }
 
-// queryLiveBrokers reads the znodes in extent, and then queries the brokers about them. It returns
-// probe.ErrNeedsAllTopics if the topics in extent aren't enough.
+// queryLiveBrokers reads the znodes in extent, and then queries the brokers about them. It fails if ZooKeeper
+// can't be read, if kstate is interrupted, or with probe.ErrNeedsAllTopics. Failed queries only show in the
+// result, and the plan warns of them.
 func (a *Administrator) queryLiveBrokers(extent source.Extent) (queryResult, error) {
 	if err := syncZooKeeper(a.Ctx, a.Conn); err != nil {
 		return queryResult{}, err
@@ -112,29 +83,29 @@ func (a *Administrator) queryLiveBrokers(extent source.Extent) (queryResult, err
 	znodes = znodes.With(a.Planner.Settings.Broker)
 
 	cluster := state.Decode(a.Ctx, znodes)
-	responses, err := a.Probe.Ask(a.Ctx, znodes, cluster, a.Conn.Do)
-	if errors.Is(err, probe.ErrNeedsAllTopics) {
-		return queryResult{}, err
+	responses, queryErr := a.Probe.Ask(a.Ctx, znodes, cluster, a.Conn.Do)
+	if errors.Is(queryErr, probe.ErrNeedsAllTopics) {
+		return queryResult{}, queryErr
 	}
-	if err == nil && responses.Asked() {
-		return a.responsesIn(znodes.WithAnswersFor(cluster, responses)), nil
+	if queryErr == nil && responses.Asked() {
+		return decodeQueryResult(a.Ctx, znodes.WithAnswersFor(cluster, responses)), nil
 	}
 
-	// Without responses, the plan relies on the znodes alone. Only an interruption is an error.
+	// Without responses, the plan relies on the znodes alone.
 	result := queryResult{maybeHalfDeleted: state.DoubtfulOutages(znodes, cluster)}
-	if err != nil {
-		result.queryFailure = probe.FailureOf(responses, err)
+	if queryErr != nil {
+		result.queryFailure = probe.FailureOf(responses, queryErr)
 	}
 	return result, a.Ctx.Err()
 }
 
-// responsesIn returns what the brokers' responses in snap show.
-func (a *Administrator) responsesIn(snap *state.Snapshot) queryResult {
+// decodeQueryResult returns what the brokers' responses in snap show.
+func decodeQueryResult(ctx context.Context, snap *state.Snapshot) queryResult {
 	if !snap.Brokers.Asked() {
 		return queryResult{}
 	}
 
-	cluster := state.Decode(a.Ctx, snap)
+	cluster := state.Decode(ctx, snap)
 	result := queryResult{
 		queryFailure:     probe.FailureOf(snap.Brokers, nil),
 		maybeHalfDeleted: state.DoubtfulOutages(snap, cluster),
@@ -148,8 +119,9 @@ func (a *Administrator) responsesIn(snap *state.Snapshot) queryResult {
 	return result
 }
 
-// useResponses bases the Planner's next plan on result.
-func (a *Administrator) useResponses(result queryResult) {
+// useQueryResult bases the Planner's next plan on result: its responses, the settings that they report, and
+// the means to query the same brokers further.
+func (a *Administrator) useQueryResult(result queryResult) {
 	p := a.Planner
 	p.queryResult = result
 	p.findReaders = nil
