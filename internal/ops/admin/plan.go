@@ -1,7 +1,6 @@
 package admin
 
 import (
-	"fmt"
 	"slices"
 
 	"kstate/internal/ops/order"
@@ -13,13 +12,15 @@ import (
 // A Plan extends the command.Plan shown to the operator with the data that kstate needs to execute
 // the change and to track its progress. A plan acts in one of three ways:
 //   - it writes one ZooKeeper transaction (Writes)
-//   - it sends one request to the controller (Plan.ControllerRequest)
+//   - it sends one request to the controller (ControllerRequest)
 //   - it runs a series of such writes or requests (batches)
 //
 // A plan that starts a new term of kstate's own controller uses none of them, because that controller
 // makes the writes itself.
 type Plan struct {
+	// The operator sees the Checks, the Writes and ThrottleWrites, and in Follow what kstate will wait for.
 	command.Plan
+
 	Topics []string // the affected topics; nil means all
 
 	// How the change is made.
@@ -89,7 +90,7 @@ func (p *Plan) refuseAndClear(what, reason string) {
 	p.clearActions()
 }
 
-// clearActions leaves the plan with nothing to write, send or follow.
+// clearActions leaves the plan with nothing to write, send or follow. The rest stays, to show what was planned.
 func (p *Plan) clearActions() {
 	p.Writes = nil
 	p.ControllerRequest = nil
@@ -113,31 +114,6 @@ func (p *Plan) awaitsEarlierWork() bool { return UnderWay(&p.Plan) }
 // hasWritesOrRequest reports whether a plan without batches writes or sends anything besides a throttle.
 func (p *Plan) hasWritesOrRequest() bool { return len(p.Writes) > 0 || p.ControllerRequest != nil }
 
-// maxListed is how many partitions or topics a request or a message lists before it counts the rest.
-const maxListed = 10
-
-// maxExpectLines limits the length of Plan.Expect.
-const maxExpectLines = 1000
-
-// expect adds a line to the plan's expected results.
-func (p *Plan) expect(format string, args ...any) {
-	p.addExpectation(command.Expectation{Text: fmt.Sprintf(format, args...)})
-}
-
-// expectFor adds the expected result for one partition.
-func (p *Plan) expectFor(tp model.TopicPartition, format string, args ...any) {
-	p.addExpectation(command.ExpectationFor(tp, fmt.Sprintf(format, args...)))
-}
-
-// addExpectation adds e unless the list is full. Past the limit, a last line says that there are more.
-func (p *Plan) addExpectation(e command.Expectation) {
-	if len(p.Expect) < maxExpectLines {
-		p.Expect = append(p.Expect, e)
-	} else if len(p.Expect) == maxExpectLines {
-		p.Expect = append(p.Expect, command.Expectation{Kind: command.OmittedExpectation, Text: "and more"})
-	}
-}
-
 // hasOp reports whether the plan's transaction has an operation of the given kind on path.
 func hasOp(p *Plan, kind model.OpKind, path string) bool {
 	return slices.ContainsFunc(p.Writes, func(w command.PlannedWrite) bool {
@@ -152,14 +128,4 @@ func opsOf(p *Plan) []model.Op {
 		ops = append(ops, p.Writes[i].Op)
 	}
 	return ops
-}
-
-// topicsOf returns the topics of the partitions, sorted and without duplicates.
-func topicsOf(partitions []model.TopicPartition) []string {
-	var topics []string
-	for _, tp := range partitions {
-		topics = append(topics, tp.Topic)
-	}
-	slices.Sort(topics)
-	return slices.Compact(topics)
 }

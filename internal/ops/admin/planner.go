@@ -26,19 +26,24 @@ type Planner struct {
 	Pace     leaders.Pace  // how fast to run elections and replica reorders
 	Throttle throttle.Rate // the replication throttle for reassignments; 0 for none
 
-	// NewUUID, if set, replaces the random source of topic IDs and of a placement's first broker.
+	// NewUUID lets a test fix the topic IDs, and the first broker of a placement. It may be nil.
 	NewUUID func() model.Uuid
 
-	canAbandon  bool            // kstate is the controller, so the operator can stop a change partway
+	canAbandon  bool            // the operator can stop a change partway, which takes kstate's own controller
 	progressCtx context.Context // carries the progress display for long reads; may be nil
 	planCount   atomic.Uint64   // the number of the latest plan
 
-	// A change is planned a second time after the operator has confirmed it. Operation.loadPlannerInputs sets
-	// these before each plan, so that the second plan repeats the choices of the first.
-	random    io.Reader           // the source of randomID; nil means crypto/rand
+	perPlanInputs
+}
+
+// perPlanInputs holds the part of a Planner that Operation.loadPlannerInputs replaces before each plan. With the
+// zero value, a plan rests on the znodes alone.
+type perPlanInputs struct {
+	// A change is planned a second time after the operator has confirmed it, and must repeat its choices.
+	random    io.Reader           // yields the same bytes for both plans; nil means crypto/rand
 	confirmed *command.LeaderPlan // the first plan's leader changes, while the second is being made
 
-	// What the brokers report. Administrator.queryBrokersAbout sets these before each plan.
+	// What the brokers report.
 	queryResult
 	findReaders func(topic string) probe.Readers // asks the brokers who reads a topic; nil if it can't
 }
@@ -55,7 +60,7 @@ type Settings struct {
 	Broker          *config.Broker // the broker config, as far as the operator has supplied it
 	IsAuthenticated bool           // the session has authenticated to ZooKeeper
 	Identities      []string       // the session's identities, from zkwatch.Conn.WhoAmI
-	Context         string         // the cluster's saved context name, if any
+	Context         string         // the name under which the cluster's connection flags are saved, if any
 }
 
 // newDraft begins a plan with the given title, and checks that no KRaft controller has taken over
