@@ -4,21 +4,21 @@ import "kstate/internal/util/progress"
 
 // The stages of making a plan, in order. The progress indicator shows the last one that has been reached.
 const (
-	planStarted    = iota
-	planMade       // the plan is ready to be simulated
-	clusterRead    // the znodes for the simulated copy have been read
-	writeTried     // a new controller has been tested on the plan's writes alone
-	changeTried    // the copy's controller has carried out the plan
-	successorTried // a new controller has been tested on the final state
-	planChecked    // the results have been added to the plan
+	stageStarted             = iota
+	stagePlanned             // the plan is ready to be simulated
+	stageClusterRead         // the znodes for the simulated copy have been read
+	stageEarlyFailoverTested // a new controller has been tested on the plan's writes alone
+	stageChangeSimulated     // the copy's controller has carried out the plan
+	stageFinalFailoverTested // a new controller has been tested on the final state
+	stageFinished            // the results have been added to the plan
 )
 
 // CountStages starts a progress indicator that shows which stage of planning is running. The caller
 // must end the returned task to stop it.
 func (a *Administrator) CountStages() *progress.Task {
 	a.planningProgress = progress.Begin(a.Ctx, "planning and testing on a copy", progress.Stages)
-	a.reportStage(planStarted)
+	a.reportStage(stageStarted)
 	return a.planningProgress
 }
 
-func (a *Administrator) reportStage(stage int) { a.planningProgress.Set(stage, planChecked) }
+func (a *Administrator) reportStage(stage int) { a.planningProgress.Set(stage, stageFinished) }

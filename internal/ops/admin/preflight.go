@@ -2,14 +2,12 @@ package admin
 
 import (
 	"context"
-	"slices"
+	"errors"
 
 	"kstate/engine"
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/whatif"
-	"kstate/internal/util/text"
 	"kstate/model"
-	"kstate/model/command"
 )
 
 // The preflight tests a plan before the operator sees it. It copies the affected part of the cluster
@@ -21,21 +19,30 @@ import (
 // plan if the current controller would stop working, if the change would keep other brokers from
 // taking over, or if a reassignment would leave a partition without a live replica.
 func (a *Administrator) preflight(p *Plan) error {
-	a.reportStage(planMade)
+	a.reportStage(stagePlanned)
 	snap, err := a.readAffected(p)
 	if err != nil {
 		return err
 	}
-	snap = snap.With(a.Planner.Settings.Broker).WithAnswers(a.Planner.brokerResponses())
-	snap.Config.Fix = p.failover.fixes // the Kafka bugs that kstate's own controller lacks, if it takes over
-	before := decodeSnapshot(a.Ctx, snap)
-	a.reportStage(clusterRead)
+	before := decodeSnapshot(a.Ctx, a.completeForSimulation(snap, p))
+	a.reportStage(stageClusterRead)
 
 	if err := checkStable(p, before.cluster); err != nil {
 		return err
 	}
 	warnOfCopySpeed(p, before.cluster)
 	return simulateUnknownSettings(p, before, a.simulate)
+}
+
+// completeForSimulation returns a copy of znodes with what ZooKeeper doesn't show: the brokers' settings, and
+// their responses to kstate's queries.
+func (a *Administrator) completeForSimulation(znodes *state.Snapshot, p *Plan) *state.Snapshot {
+	withSettings := znodes.With(a.Planner.Settings.Broker)
+	complete := withSettings.WithAnswers(a.Planner.brokerResponses())
+
+	// The simulated controller reproduces Kafka's bugs. If it stands for kstate's own, it needs the same fixes.
+	complete.Config.Fix = p.failover.fixes
+	return complete
 }
 
 // A decodedSnapshot pairs a snapshot with its decoded cluster state.
@@ -67,35 +74,43 @@ type trial struct {
 	start, end decodedSnapshot
 }
 
-// simulate runs one trial, taking the snapshot's settings as given, and adds its results to the plan.
-// If the trial shows that the plan is harmful, simulate refuses the plan and returns nil.
+// errTrialStopped ends a trial that has no results, because it has refused the plan or can't test it. The plan
+// says which, so the operator never sees this error.
+var errTrialStopped = errors.New("the trial was stopped")
+
+// simulate runs one trial, taking the snapshot's settings as given, and adds its results to the plan. A harmful
+// plan is refused, which is not an error.
 func (a *Administrator) simulate(p *Plan, before decodedSnapshot) error {
 	disputed := disputedPartitions(p, before.cluster)
-	if p.startsControllerTerm() {
-		if err := checkNewController(a.Ctx, p, before); err != nil {
-			return err
-		}
-		if p.Refused() != "" {
-			return nil
-		}
+	t, err := a.runTrial(p, before)
+	if errors.Is(err, errTrialStopped) {
+		return nil
 	}
-
-	runTrial := a.simulateChange
-	if p.failover.isByEngine() { // kstate itself becomes the controller
-		runTrial = a.simulateTakeover
-	}
-	t, err := runTrial(p, before)
 	if err != nil {
 		return err
-	}
-	if t == nil {
-		return nil // the plan was refused or can't be tested, and says so
 	}
 
 	p.addTrialResults(t)
 	p.setRisk(t.diff, disputed)
-	a.reportStage(planChecked)
+	a.reportStage(stageFinished)
 	return nil
+}
+
+// runTrial returns the trial of p under the controller that will carry it out, or errTrialStopped.
+func (a *Administrator) runTrial(p *Plan, before decodedSnapshot) (*trial, error) {
+	if p.startsControllerTerm() {
+		if err := checkNewController(a.Ctx, p, before); err != nil {
+			return nil, err
+		}
+		if p.Refused() != "" {
+			return nil, errTrialStopped
+		}
+	}
+
+	if kstateTakesOver := p.failover.isByEngine(); kstateTakesOver {
+		return a.simulateTakeover(p, before)
+	}
+	return a.simulateChange(p, before)
 }
 
 // addTrialResults adds the effects, expected results and warnings that follow from t to the plan.
@@ -113,27 +128,5 @@ func (p *Plan) addTrialResults(t *trial) {
 	}
 	if p.failover.kind != noFailover {
 		describeFailover(p, start)
-	}
-}
-
-// setRisk sets the plan's risk of data loss from its trial. A trial can't show that a plan is safe if
-// some partitions are disputed, meaning that the brokers disagree with ZooKeeper about them.
-func (p *Plan) setRisk(diff *whatif.Difference, disputed []model.TopicPartition) {
-	// A deletion destroys records whether it gets stuck (Erased) or finishes (Gone). One that would
-	// happen anyway is not a risk of this plan.
-	deletedTopics := slices.DeleteFunc(slices.Concat(diff.Erased, diff.Gone), p.wouldDeleteWithoutDrop)
-
-	// A Guessed partition had no state znode, so its new leader may not have been in sync.
-	mayLoseInElection := len(diff.Lost) > 0 || len(diff.Guessed) > 0
-
-	switch {
-	case mayLoseInElection || len(deletedTopics) > 0:
-		p.Risk = command.MayLoseData
-	case disputed != nil:
-		p.warnOf(lossOfService,
-			"a copy can't show what this does, because the brokers disagree with the znodes for %s. See: kstate audit",
-			text.FirstOf(disputed, maxNamesShown, ", "))
-	case p.Risk == command.Untested:
-		p.Risk = command.NoDataLoss
 	}
 }

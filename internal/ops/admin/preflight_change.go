@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"context"
 	"fmt"
 
 	"kstate/internal/diagnose/whatif"
@@ -13,41 +14,54 @@ import (
 // copies, applies the plan to one of them and compares them. It also checks that another broker could
 // take over as the controller, both right after the plan's first write and at the end.
 
-// simulateChange runs the trial of a plan under a copy of the current controller. It returns a nil
-// trial and no error if it has refused the plan, or has noted in the plan that it can't be tested.
+// simulateChange runs the trial of a plan under a copy of the current controller. It returns errTrialStopped if it
+// has refused the plan, or has noted in the plan that it can't be tested.
 func (a *Administrator) simulateChange(p *Plan, before decodedSnapshot) (*trial, error) {
 	if p.startsControllerTerm() {
 		warnOfBalancer(p, before)
-		before = before.narrowForFailover(a.Ctx)
+		before = before.narrowForFailover(a.Ctx) // leave out the topics that a new controller won't touch
 	}
+
+	unchanged, err := whatif.AdoptFor(a.Ctx, p.partitionsToSimulate(), before.snap, before.cluster)
+	if err != nil {
+		return nil, a.stopTrialWithoutCopy(p, before, err)
+	}
+	defer unchanged.Close()
+	return a.simulateOnCopy(p, before, unchanged)
+}
+
+// stopTrialWithoutCopy handles a current controller that can't be copied. It tests only a failover after the first
+// write, and notes in the plan that the rest is untested. Its error is never nil.
+func (a *Administrator) stopTrialWithoutCopy(p *Plan, before decodedSnapshot, copyErr error) error {
+	successor := successorCheck{plan: p, before: before}
+	firstStep := p.simulationSteps()[0]
+	if err := successor.checkAfterWrites(a.Ctx, before.snap, firstStep); err != nil {
+		return err
+	}
+	a.reportStage(stageEarlyFailoverTested)
+
+	p.Notes = append(p.Notes, fmt.Sprintf(
+		"kstate could not test this on a copy, because the controller's behaviour cannot be predicted: %v", copyErr))
+	return errTrialStopped
+}
+
+// simulateOnCopy applies the plan to a fork of unchanged, which is the simulated copy of before.
+func (a *Administrator) simulateOnCopy(p *Plan, before decodedSnapshot, unchanged *whatif.Copy) (*trial, error) {
 	successor := successorCheck{plan: p, before: before}
 	steps := p.simulationSteps()
 
-	unchanged, copyErr := whatif.AdoptFor(a.Ctx, p.partitionsToSimulate(), before.snap, before.cluster)
-	if copyErr != nil {
-		// The current controller can't be copied, but a failover can still be tested.
-		if passed, err := successor.runAfterWrites(a.Ctx, before.snap, steps[0]); !passed {
-			return nil, err
-		}
-		a.reportStage(writeTried)
-		p.Notes = append(p.Notes, fmt.Sprintf(
-			"kstate could not test this on a copy, because the controller's behaviour cannot be predicted: %v", copyErr))
-		return nil, nil
-	}
-	defer unchanged.Close()
-
 	// The controller may fail before it has reacted to the first write.
-	if passed, err := successor.runAfterWrites(a.Ctx, unchanged.Origin(), steps[0]); !passed {
+	if err := successor.checkAfterWrites(a.Ctx, unchanged.Origin(), steps[0]); err != nil {
 		return nil, err
 	}
-	a.reportStage(writeTried)
+	a.reportStage(stageEarlyFailoverTested)
 
 	changed := unchanged.Fork()
 	defer changed.Close()
 	if err := applySteps(a.Ctx, changed, steps); err != nil {
 		return nil, err
 	}
-	a.reportStage(changeTried)
+	a.reportStage(stageChangeSimulated)
 
 	diff := whatif.Compare(unchanged, changed)
 	if p.startsControllerTerm() {
@@ -57,25 +71,26 @@ func (a *Administrator) simulateChange(p *Plan, before decodedSnapshot) (*trial,
 	}
 	refuseHarm(p, diff)
 	if p.Refused() != "" {
-		return nil, nil
+		return nil, errTrialStopped
 	}
 
 	// The controller may also fail once the change is complete.
-	wholeCluster := whatif.WithChanges(before.snap, unchanged, changed)
-	end := decodeSnapshot(a.Ctx, withoutLogs(wholeCluster, diff.Erased))
-	if passed, err := successor.run(a.Ctx, end); !passed {
+	end := decodeSnapshot(a.Ctx, withoutLogs(whatif.WithChanges(before.snap, unchanged, changed), diff.Erased))
+	if err := successor.checkAtEnd(a.Ctx, end); err != nil {
 		return nil, err
 	}
-	successor.report()
-	a.reportStage(successorTried)
+	a.reportStage(stageFinalFailoverTested)
 
-	// The findings at the start and the end are comparable only if both snapshots come from the same place.
-	// The end came from the copy if that has every partition. Otherwise WithChanges has patched before.snap.
-	start := before
-	if hasEveryPartition := unchanged.Origin() == before.snap; hasEveryPartition {
-		start = decodeSnapshot(a.Ctx, unchanged.Snapshot())
+	return &trial{diff: diff, start: trialStart(a.Ctx, before, unchanged), end: end}, nil
+}
+
+// trialStart returns the state with which to compare a trial's end. To be comparable, both must come from the same
+// place. whatif.WithChanges takes the end from the copy if that is complete, and otherwise patches before.
+func trialStart(ctx context.Context, before decodedSnapshot, unchanged *whatif.Copy) decodedSnapshot {
+	if isComplete := unchanged.Origin() == before.snap; isComplete {
+		return decodeSnapshot(ctx, unchanged.Snapshot())
 	}
-	return &trial{diff: diff, start: start, end: end}, nil
+	return before
 }
 
 // partitionsToSimulate selects the partitions that the plan may change. To save time, a copy leaves out
@@ -87,9 +102,7 @@ func (p *Plan) partitionsToSimulate() whatif.PartitionFilter {
 	return whatif.Everything
 }
 
-// neverIdleMessage is the message for a trial in which the controller keeps giving itself new work:
-//
-//	afterwards, the controller would never become idle. See: kstate audit
+// neverIdleMessage describes a trial in which the controller keeps giving itself new work.
 const neverIdleMessage = "afterwards, " + whatif.NeverIdle + ". See: kstate audit"
 
 // refuseHarm refuses a plan that leaves the cluster without a working controller, and a reassignment

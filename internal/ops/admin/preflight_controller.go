@@ -51,32 +51,60 @@ func checkNewController(ctx context.Context, p *Plan, s decodedSnapshot) error {
 	return nil
 }
 
-// A successorCheck tests whether another broker could still take over as the controller after a change.
-// Run it on each state that the change passes through, the final state last, and then call report.
+// A successorCheck tests whether another broker could still take over as the controller after a change. If the
+// change has introduced a blocker, its methods refuse the plan and return errTrialStopped.
 type successorCheck struct {
 	plan   *Plan
 	before decodedSnapshot // the cluster without the change
-
-	// oldBlocker names a blocker that the latest run has found, but that is not the change's fault.
-	// It is "" if there is none.
-	oldBlocker string
 }
 
-// run tests whether a new controller could start in the given state. If the change has introduced a
-// blocker, run refuses the plan and returns false. It also returns false with any error.
-func (c *successorCheck) run(ctx context.Context, after decodedSnapshot) (passed bool, err error) {
-	c.oldBlocker = ""
+// checkAfterWrites tests the state in which a step's writes have been applied to snap, but no controller has
+// reacted to them. A step that sends a request has no such state, and passes.
+func (c *successorCheck) checkAfterWrites(ctx context.Context, snap *state.Snapshot, step simulationStep) error {
+	if step.request != nil {
+		return nil
+	}
+
+	written, err := whatif.SnapshotAfterWrites(snap, step.writes)
+	if err != nil {
+		return err
+	}
+	_, err = c.checkState(ctx, decodeSnapshot(ctx, written))
+	return err
+}
+
+// checkAtEnd tests the state after the whole change. If that passes, it tells the operator so, and warns if a
+// failover is impossible anyway.
+func (c *successorCheck) checkAtEnd(ctx context.Context, end decodedSnapshot) error {
+	oldBlocker, err := c.checkState(ctx, end)
+	if err != nil {
+		return err
+	}
+	if oldBlocker == "" {
+		c.plan.addPassedCheck(workingControllerCheck, "tested on a copy of the affected topics, including a failover")
+		return nil
+	}
+
+	c.plan.addPassedCheck("the current controller will still work", "tested on a copy")
+	c.plan.warn("with or without this change, no other broker can become the controller: startup fails on %s. See: kstate why controller",
+		oldBlocker)
+	return nil
+}
+
+// checkState tests whether a new controller could start in the given state. A blocker that was there before is not
+// the change's fault, and passes. The result names the last such blocker, or is "" if there is none.
+func (c *successorCheck) checkState(ctx context.Context, after decodedSnapshot) (oldBlocker string, err error) {
 	blockers, err := whatif.StartupBlockers(ctx, after.snap, after.cluster)
 	if err != nil {
-		return false, err
+		return "", err
 	}
 	if len(blockers) == 0 {
-		return true, nil
+		return "", nil
 	}
 
 	oldBlockers, err := whatif.StartupBlockers(ctx, c.before.snap, c.before.cluster)
 	if err != nil {
-		return false, err
+		return "", err
 	}
 	for _, blocker := range blockers {
 		name := cmp.Or(blocker.Path, blocker.Err)
@@ -84,37 +112,9 @@ func (c *successorCheck) run(ctx context.Context, after decodedSnapshot) (passed
 		if !isOld {
 			c.plan.refuseAndClear(workingControllerCheck,
 				"afterwards, no broker could become the controller: startup would fail on "+name)
-			return false, nil
+			return "", errTrialStopped
 		}
-		c.oldBlocker = name
+		oldBlocker = name
 	}
-	return true, nil
-}
-
-// runAfterWrites is like run for the state in which a step's writes have been applied to snap, but no
-// controller has reacted to them. A step that sends a request has no such state, and passes.
-func (c *successorCheck) runAfterWrites(
-	ctx context.Context, snap *state.Snapshot, step simulationStep,
-) (passed bool, err error) {
-	if step.request != nil {
-		return true, nil
-	}
-
-	written, err := whatif.SnapshotAfterWrites(snap, step.writes)
-	if err != nil {
-		return false, err
-	}
-	return c.run(ctx, decodeSnapshot(ctx, written))
-}
-
-// report tells the operator that the plan has passed, and warns if a failover is impossible anyway.
-func (c *successorCheck) report() {
-	if c.oldBlocker == "" {
-		c.plan.addPassedCheck(workingControllerCheck, "tested on a copy of the affected topics, including a failover")
-		return
-	}
-
-	c.plan.addPassedCheck("the current controller will still work", "tested on a copy")
-	c.plan.warn("with or without this change, no other broker can become the controller: startup fails on %s. See: kstate why controller",
-		c.oldBlocker)
+	return oldBlocker, nil
 }

@@ -18,15 +18,56 @@ const maxNamesShown = 12
 // describeTrial adds warnings and expected results to a plan that has been tested on a simulated copy
 // of the cluster. The diff says what the plan has done to that copy.
 func describeTrial(p *Plan, diff *whatif.Difference, before, after decodedSnapshot) {
+	expectStuckDeletions(p, diff, before)
+	expectNewlyOnline(p, diff.Online, before)
+	expectRequestedDeletions(p, diff.Gone)
+
+	delays := findLagDelays(p, after.cluster.View())
 	warnOfLostRecords(p, diff)
 	warnOfUnknownISRs(p, diff.Guessed)
-	describeErasedTopics(p, diff, before)
+	warnOfDeletedLogs(p, diff)
 	warnOfIgnoredController(p, diff.Rejecting)
-	describeNewlyOnline(p, diff.Online, before)
-	describeCompletedDeletions(p, diff.Gone)
+	warnOfUnrequestedDeletions(p, diff.Gone)
+	warnOfLagDelays(p, delays)
+	warnOfNewFindings(p, before, after, irrelevantFindingFilter(p, diff, delays))
+}
 
-	delayed := warnOfLaggingReplicas(p, after.cluster.View())
-	warnOfNewFindings(p, diff, before, after, delayed)
+// deletionWillFinish reports whether a trial has removed the topic altogether, and not only its logs.
+func deletionWillFinish(diff *whatif.Difference, topic string) bool {
+	return slices.Contains(diff.Gone, topic)
+}
+
+// expectStuckDeletions says when the brokers will delete the logs of topics whose deletion won't finish.
+func expectStuckDeletions(p *Plan, diff *whatif.Difference, before decodedSnapshot) {
+	for _, topic := range diff.Erased {
+		if !deletionWillFinish(diff, topic) {
+			p.Expect = append(p.Expect, command.Expectation{Text: describeLogDeletion(before.cluster, topic)})
+		}
+	}
+}
+
+// expectNewlyOnline lists the offline partitions that will get a leader.
+func expectNewlyOnline(p *Plan, partitions []model.TopicPartition, before decodedSnapshot) {
+	if len(partitions) == 0 {
+		return
+	}
+
+	p.Expect = append(p.Expect, command.Expectation{
+		Kind: command.OnlineExpectation,
+		Text: "these partitions get a leader: " + text.FirstOf(partitions, maxNamesShown, ", "),
+	})
+	if heardFromBrokers := before.snap.Brokers.Informative(); !heardFromBrokers {
+		p.Notes = append(p.Notes, "a partition will stay offline if its log directory has failed (pass --ask-brokers)")
+	}
+}
+
+// expectRequestedDeletions confirms that the deletions which the plan requests will finish.
+func expectRequestedDeletions(p *Plan, deletedTopics []string) {
+	for _, topic := range deletedTopics {
+		if hasOp(p, model.OpCreate, znode.DeleteTopicPath(topic)) {
+			p.Expect = append(p.Expect, command.Expectation{Text: "nothing is blocking the deletion"})
+		}
+	}
 }
 
 // warnOfLostRecords warns of the partitions that will lose records in an election.
@@ -36,12 +77,12 @@ func warnOfLostRecords(p *Plan, diff *whatif.Difference) {
 	}
 
 	partitions := text.FirstOf(diff.Lost, maxNamesShown, ", ")
-	ifClause := whatif.Condition(diff.Losses) // " if ...", or "" if any loss is certain
+	isConditional := len(diff.Losses) > 0 && !slices.ContainsFunc(diff.Losses, whatif.Loss.IsCertain)
 	losesEverything := slices.ContainsFunc(diff.Losses, func(l whatif.Loss) bool { return l.All })
 	switch {
-	case ifClause != "":
+	case isConditional: // as in "records will be LOST from t-0 if ..."
 		p.warnOf(lossOfRecords, "records will be LOST from %s%s. Check the logs first: kstate audit --ask-brokers",
-			partitions, ifClause)
+			partitions, whatif.Condition(diff.Losses))
 	case losesEverything:
 		p.warnOf(lossOfRecords,
 			"empty replicas will be elected, and records will be LOST: %s. To keep what is left, see: kstate audit --ask-brokers",
@@ -61,20 +102,15 @@ func warnOfUnknownISRs(p *Plan, partitions []model.TopicPartition) {
 		text.FirstOf(partitions, maxNamesShown, ", "))
 }
 
-// describeErasedTopics describes the topics whose logs the brokers will delete, whether or not the
-// topic's deletion will then finish.
-func describeErasedTopics(p *Plan, diff *whatif.Difference, before decodedSnapshot) {
+// warnOfDeletedLogs warns if the brokers will delete the logs of an internal topic, or if a failover makes them
+// delete those of a topic whose deletion will then get stuck.
+func warnOfDeletedLogs(p *Plan, diff *whatif.Difference) {
 	for _, topic := range diff.Erased {
-		getsStuck := !slices.Contains(diff.Gone, topic)
-		if getsStuck {
-			p.Expect = append(p.Expect, command.Expectation{Text: describeLogDeletion(before.cluster, topic)})
-		}
-
 		consequence := rules.EffectOfDeletion(topic) // "" except for Kafka's internal topics
 		switch {
 		case consequence != "":
 			p.warnOf(lossOfRecords, "the deletion of %s will continue: %s", topic, consequence)
-		case getsStuck && p.failover.kind != noFailover:
+		case p.failover.kind != noFailover && !deletionWillFinish(diff, topic):
 			p.warnOf(lossOfRecords, "the deletion of %s will continue and delete records", topic)
 		}
 	}
@@ -95,30 +131,16 @@ func warnOfIgnoredController(p *Plan, replicas []whatif.RejectingReplica) {
 		text.FirstOf(slices.Compact(partitions), maxNamesShown, ", "))
 }
 
-// describeNewlyOnline lists the offline partitions that will get a leader.
-func describeNewlyOnline(p *Plan, partitions []model.TopicPartition, before decodedSnapshot) {
-	if len(partitions) == 0 {
-		return
-	}
+// warnOfUnrequestedDeletions warns of the deletions that will finish although the plan doesn't request them.
+func warnOfUnrequestedDeletions(p *Plan, deletedTopics []string) {
+	for _, topic := range deletedTopics {
+		marker := znode.DeleteTopicPath(topic)
+		if requestsDeletion := hasOp(p, model.OpCreate, marker); requestsDeletion {
+			continue
+		}
 
-	p.Expect = append(p.Expect, command.Expectation{
-		Kind: command.OnlineExpectation,
-		Text: "these partitions get a leader: " + text.FirstOf(partitions, maxNamesShown, ", "),
-	})
-	if heardFromBrokers := before.snap.Brokers.Informative(); !heardFromBrokers {
-		p.Notes = append(p.Notes, "a partition will stay offline if its log directory has failed (pass --ask-brokers)")
-	}
-}
-
-// describeCompletedDeletions describes the topics whose deletion will finish. That is good news only
-// if the plan itself requests the deletion.
-func describeCompletedDeletions(p *Plan, topics []string) {
-	for _, topic := range topics {
-		requestsDeletion := hasOp(p, model.OpCreate, znode.DeleteTopicPath(topic))
-		cancelsDeletion := hasOp(p, model.OpDelete, znode.DeleteTopicPath(topic))
+		cancelsDeletion := hasOp(p, model.OpDelete, marker)
 		switch {
-		case requestsDeletion:
-			p.Expect = append(p.Expect, command.Expectation{Text: "nothing is blocking the deletion"})
 		case cancelsDeletion:
 			p.warnOf(lossOfRecords,
 				"nothing in ZooKeeper is blocking the deletion of %s, so it may finish before you cancel it", topic)
@@ -131,26 +153,29 @@ func describeCompletedDeletions(p *Plan, topics []string) {
 	}
 }
 
-// warnOfNewFindings warns of the problems that an audit finds after the change but not before, unless
-// the plan has already described them. The delayed set names the partitions whose reassignment the plan
-// already says will wait.
-func warnOfNewFindings(p *Plan, diff *whatif.Difference, before, after decodedSnapshot, delayed map[string]bool) {
-	described := setOf(whatif.Names(slices.Concat(diff.Lost, diff.Online)))
-	isIrrelevant := func(f finding.Finding) bool {
+// warnOfNewFindings warns of the relevant problems that an audit finds after the change but not before.
+func warnOfNewFindings(p *Plan, before, after decodedSnapshot, isIrrelevant func(finding.Finding) bool) {
+	findingsBefore := slices.DeleteFunc(rules.OfCluster(before.cluster).Findings(), isIrrelevant)
+	findingsAfter := slices.DeleteFunc(rules.OfCluster(after.cluster).Findings(), isIrrelevant)
+	for _, warning := range rules.DescribeNewFindings(findingsBefore, findingsAfter, maxNamesShown) {
+		p.warnOf(lossOfService, "afterwards, %s", warning)
+	}
+}
+
+// irrelevantFindingFilter returns a function that reports whether a finding only results from the simulation, or
+// repeats what the plan says already.
+func irrelevantFindingFilter(p *Plan, diff *whatif.Difference, delays lagDelays) func(finding.Finding) bool {
+	isDescribed := setOf(whatif.Names(slices.Concat(diff.Lost, diff.Online)))
+	isDelayed := setOf(whatif.Names(delays.partitions))
+	return func(f finding.Finding) bool {
 		switch {
 		case f.Kind == rules.ControllerNotRegistered:
 			return true // the simulated controller is not a broker
 		case f.Kind == rules.LeftoverThrottle && p.throttle.cleansUp:
 			return true // kstate will remove the throttle, but the simulation doesn't
-		case f.Kind == rules.ReassignmentInProgress && delayed[f.Partition]:
+		case f.Kind == rules.ReassignmentInProgress && isDelayed[f.Partition]:
 			return true
 		}
-		return described[f.Partition]
-	}
-
-	oldFindings := slices.DeleteFunc(rules.OfCluster(before.cluster).Findings(), isIrrelevant)
-	newFindings := slices.DeleteFunc(rules.OfCluster(after.cluster).Findings(), isIrrelevant)
-	for _, warning := range rules.DescribeNewFindings(oldFindings, newFindings, maxNamesShown) {
-		p.warnOf(lossOfService, "afterwards, %s", warning)
+		return isDescribed[f.Partition]
 	}
 }

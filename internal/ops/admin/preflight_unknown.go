@@ -3,7 +3,6 @@ package admin
 import (
 	"fmt"
 	"maps"
-	"slices"
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/whatif"
@@ -28,10 +27,10 @@ func simulateUnknownSettings(p *Plan, before decodedSnapshot, simulate func(*Pla
 
 	// A trial changes its plan, so keep the original for the further trials.
 	original := p.copyForTrial()
-	if err := simulate(p, before); err != nil || p.Refused() != "" {
+	if err := simulate(p, before); err != nil {
 		return err
 	}
-	if !settingsCanAffect(p, before.cluster.View()) {
+	if p.Refused() != "" || isUnaffectedBySettings(p, before.cluster.View()) {
 		return nil
 	}
 
@@ -50,22 +49,21 @@ func simulateUnknownSettings(p *Plan, before decodedSnapshot, simulate func(*Pla
 	return nil
 }
 
-// settingsCanAffect reports whether an unknown setting could change p's outcome. None affects an election
-// or a reassignment while all partitions are online.
-func settingsCanAffect(p *Plan, v *model.View) bool {
-	electsOrReassigns := p.batches != nil || len(p.reassignment.partitions) > 0
-	if !electsOrReassigns {
-		return true
-	}
-	allOnline := v.PartitionCounts[model.OnlinePartition] == v.PartitionCount()
-	return !allOnline
+// isUnaffectedBySettings reports whether p has the same outcome whatever the unknown settings are. That is so for
+// an election or a reassignment while all partitions are online.
+func isUnaffectedBySettings(p *Plan, v *model.View) bool {
+	electsOrReorders := p.batches != nil // only these changes run in batches
+	reassigns := len(p.reassignment.partitions) > 0
+	allPartitionsOnline := v.PartitionCounts[model.OnlinePartition] == v.PartitionCount()
+	return (electsOrReorders || reassigns) && allPartitionsOnline
 }
 
 func cannotTestError(p *Plan, missing *state.MissingFacts) error {
 	return fmt.Errorf("cannot test the plan to %s: %w", p.What, missing)
 }
 
-// copyForTrial returns a copy of p to which a trial can add its results.
+// copyForTrial returns a copy of p to which a trial can add its results. It unshares the lists and the map that a
+// trial adds to. A trial replaces the other fields that it changes, such as lostPartitions, so those can be shared.
 func (p *Plan) copyForTrial() *Plan {
 	clone := *p
 	clone.Checks = nil
@@ -77,12 +75,16 @@ func (p *Plan) copyForTrial() *Plan {
 }
 
 // addAssumption names an assumption in p if it matters, and raises p's risk to match. The ifWrong argument is
-// the same plan after a trial in which the assumption was false, and must not be used afterwards. The assumption
-// matters if that plan has a different risk, or loses records in more partitions.
+// the same plan after a trial in which the assumption was false. The assumption matters if that plan has a
+// different risk, or loses records in more partitions.
 func (p *Plan) addAssumption(a state.Assumption, ifWrong *Plan) {
-	lostAnyway := setOf(p.effects.lostPartitions)
-	isLostAnyway := func(tp model.TopicPartition) bool { return lostAnyway[tp] }
-	alsoLost := slices.DeleteFunc(ifWrong.effects.lostPartitions, isLostAnyway)
+	isLostAnyway := setOf(p.effects.lostPartitions)
+	var alsoLost []model.TopicPartition
+	for _, tp := range ifWrong.effects.lostPartitions {
+		if !isLostAnyway[tp] {
+			alsoLost = append(alsoLost, tp)
+		}
+	}
 	if len(alsoLost) == 0 && ifWrong.Risk == p.Risk {
 		return
 	}
