@@ -10,31 +10,24 @@ import (
 )
 
 // A checker collects the findings for Check. Its methods are spread over the check_*.go files.
-//
-// The checks of znodes run first, and collect the broker IDs that are in use. The checks of the nodes'
-// settings need those IDs, and drop any earlier findings that the settings disprove.
 type checker struct {
-	// The cluster.
-	snapshot       *state.Snapshot
-	cluster        *state.Cluster
-	view           *model.View
-	audit          *rules.Checker  // finds problems that exist even without a migration
-	deleting       map[string]bool // topics that are marked for deletion
-	migrationBegun bool            // a KRaft controller has taken over; see hasMigrationBegun
+	// The cluster, in three degrees of abstraction.
+	snapshot *state.Snapshot // the raw znodes and their ACLs
+	cluster  *state.Cluster  // the decoded znodes, and the errors of those that don't decode
+	view     *model.View     // the topics and brokers, as a controller would load them
 
-	// Facts that one check collects for later ones.
-	orphans    map[string]bool // topics for which only a config exists
-	registered map[int32]bool  // all registered brokers, including unreadable registrations
-	takenIDs   map[int32]bool  // IDs that a KRaft controller can't use
+	// What follows from the znodes.
+	audit          *rules.Checker // finds problems that exist even without a migration
+	migrationBegun bool           // a KRaft controller has taken over; see hasMigrationBegun
+	registered     map[int32]bool // the IDs of the registered brokers
 
-	// The findings so far.
-	findings  []Finding
-	addedOnce map[string]bool // "KIND SUBJECT" of each finding that addOnce has added
-
-	// What kstate can't check.
-	notChecked           []string // settings that could not be compared, and why
-	needsZooKeeperLogin  bool     // the controllers will need a ZooKeeper login
-	needsNodeCredentials bool     // the nodes need logins or certificates to connect to each other
+	// The results, from which the Report is made.
+	findings             []Finding
+	addedOnce            map[string]bool // "KIND SUBJECT" of each finding that addOnce has added
+	takenIDs             map[int32]bool  // IDs that the znodes or the config files use
+	notChecked           []string        // settings that could not be compared, and why
+	needsZooKeeperLogin  bool            // the controllers will need a ZooKeeper login
+	needsNodeCredentials bool            // the nodes need logins or certificates to connect to each other
 }
 
 // Check predicts the outcome of a migration from a snapshot, which must include all znodes. The
@@ -47,56 +40,46 @@ func Check(snapshot *state.Snapshot, inputs Inputs) *Report {
 	}
 	c := newChecker(snapshot)
 
-	c.checkAllZnodes(inputs)
-	if c.isInDualWrite() {
-		// The znodes have been copied, so nothing in them can block the migration. They were checked
-		// only to collect the IDs that are in use.
-		c.findings = nil
+	// In dual-write mode the znodes have been copied, so nothing in them can block the migration.
+	if !c.isInDualWrite() {
+		c.checkAllZnodes(inputs)
 	}
 
+	// The settings come second, because they may disprove a finding about the znodes.
 	c.checkProcesses(inputs.processesWithOverrides())
 	c.checkOverriddenVersion(inputs)
-	c.warnBeforeElections()
+
+	if !c.migrationBegun && c.electionEndangersTopics() {
+		prefixFixesThatElect(c.findings)
+	}
 	return c.report(inputs)
 }
 
 func newChecker(snapshot *state.Snapshot) *checker {
 	cluster := state.ClusterOf(snapshot)
 	c := &checker{
-		snapshot:   snapshot,
-		cluster:    cluster,
-		view:       cluster.View(),
-		audit:      rules.OfCluster(cluster),
-		deleting:   map[string]bool{},
-		orphans:    map[string]bool{},
-		registered: map[int32]bool{},
-		takenIDs:   map[int32]bool{},
-		addedOnce:  map[string]bool{},
+		snapshot:       snapshot,
+		cluster:        cluster,
+		view:           cluster.View(),
+		audit:          rules.OfCluster(cluster),
+		migrationBegun: hasMigrationBegun(cluster),
+		registered:     registeredBrokerIDs(cluster),
+		addedOnce:      map[string]bool{},
 	}
-	c.migrationBegun = c.hasMigrationBegun()
-	for t := range cluster.Topics() {
-		c.deleting[t.Name] = t.Deleting
-	}
+	c.takenIDs = c.nodeIDsInZnodes()
 	return c
 }
 
 // hasMigrationBegun reports whether a KRaft controller owns /controller, and /migration exists or
 // is unreadable. Then a migration is running or finished, or was abandoned without a cleanup.
-func (c *checker) hasMigrationBegun() bool {
-	_, kraftOwnsController := c.cluster.KRaftController()
-	migration := c.cluster.Lookup(znode.MigrationPath)
+func hasMigrationBegun(cluster *state.Cluster) bool {
+	_, kraftOwnsController := cluster.KRaftController()
+	migration := cluster.Lookup(znode.MigrationPath)
 	return kraftOwnsController && (migration.Exists || migration.Err != "")
 }
 
 // isInDualWrite reports whether a KRaft controller has copied the metadata, and keeps ZooKeeper up to date.
 func (c *checker) isInDualWrite() bool { return c.migrationBegun && c.cluster.Config().DualWrite }
-
-// addNotChecked adds an entry to Report.NotChecked, unless it is there already.
-func (c *checker) addNotChecked(what string) {
-	if !slices.Contains(c.notChecked, what) {
-		c.notChecked = append(c.notChecked, what)
-	}
-}
 
 // checkAllZnodes reports what in ZooKeeper would affect a migration.
 func (c *checker) checkAllZnodes(inputs Inputs) {
@@ -112,40 +95,9 @@ func (c *checker) checkAllZnodes(inputs Inputs) {
 	}
 }
 
-// kindsEndangeredByElection lists the findings about topics whose ID in ZooKeeper is missing, wrong or
-// unreadable. If another broker becomes the controller, such a topic may lose its data. These kinds are
-// reported first, because repairTopicsFirst refers to "the topics above".
-var kindsEndangeredByElection = []string{"topic-without-id", "topic-id-differs", "topic-znode-unreadable"}
-
-// kindsFixedByElection lists the findings whose fix makes another broker the controller, perhaps
-// through a restart.
-var kindsFixedByElection = []string{
-	"stale-migration-znode", "kraft-controller-epoch-too-high", "controller-znode-unreadable",
-	"controller-epoch-missing", "no-broker-registered", "broker-registration-persistent",
-	"broker-znode-unreadable", "broker-lacks-inter-broker-listener", "partition-without-state",
-	"protocol-too-old", "protocols-differ", "state-epoch-above-controller-epoch",
-}
-
-// repairTopicsFirst precedes a fix that elects a new controller, if that endangers a topic.
-const repairTopicsFirst = "First write back what the topics above have lost, because this elects a new controller. "
-
-// warnBeforeElections protects topics with a damaged znode or ID, which the next ZooKeeper-mode
-// controller might empty. If there are any, each fix that elects a new controller gets a first
-// sentence that tells the operator to repair those topics first.
-func (c *checker) warnBeforeElections() {
-	isDamagedTopic := func(f Finding) bool {
-		// These kinds of findings have this stage only if their topic is marked for deletion.
-		isBeingDeleted := f.stage == writingBackTopics
-		return slices.Contains(kindsEndangeredByElection, f.Kind) && !isBeingDeleted
-	}
-	if c.migrationBegun || !slices.ContainsFunc(c.findings, isDamagedTopic) {
-		return
-	}
-
-	for i := range c.findings {
-		f := &c.findings[i]
-		if f.Fix != "" && slices.Contains(kindsFixedByElection, f.Kind) {
-			f.Fix = repairTopicsFirst + f.Fix
-		}
+// addNotChecked adds an entry to Report.NotChecked, unless it is there already.
+func (c *checker) addNotChecked(what string) {
+	if !slices.Contains(c.notChecked, what) {
+		c.notChecked = append(c.notChecked, what)
 	}
 }

@@ -184,7 +184,7 @@ func (c *checker) hasClusterDefault(name string) bool {
 	if z.Err != "" || z.Data == nil {
 		return false
 	}
-	defaults, _ := znode.DecodeConfig(z.Path, z.Data) // addUnparsableConfig reports the error
+	defaults, _ := znode.DecodeConfig(z.Path, z.Data) // addUnparsableConfigs reports the error
 	return defaults[name] != ""
 }
 

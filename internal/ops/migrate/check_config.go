@@ -14,11 +14,11 @@ import (
 func (c *checker) checkConfig(ref znode.Ref, path string, data []byte, readable bool) {
 	switch ref.Entity {
 	case znode.ConfigTypeTopics:
-		// A topic's config only has to parse, which addUnparsableConfig checks.
+		// A topic's config only has to parse, which addUnparsableConfigs checks.
 
 	case znode.ConfigTypeBrokers:
 		c.checkBrokerConfigName(path, ref.Name)
-		settings, _ := decodeConfig(path, data, readable) // addUnparsableConfig reports the error
+		settings, _ := decodeConfig(path, data, readable) // addUnparsableConfigs reports the error
 		c.checkDynamicBrokerSettings(path, settings)
 
 	default:
@@ -35,11 +35,9 @@ func decodeConfig(path string, data []byte, readable bool) (map[string]string, e
 }
 
 // checkBrokerConfigName checks that a child of /config/brokers is named after a broker ID or
-// <default>. It records the ID as one that no KRaft controller may take.
+// <default>.
 func (c *checker) checkBrokerConfigName(path, name string) {
-	if id, ok := znode.ParseID(name); ok {
-		c.takenIDs[id] = true
-	} else if name != znode.DefaultEntity {
+	if _, isID := znode.ParseID(name); !isID && name != znode.DefaultEntity {
 		c.add("broker-config-name-invalid", path)
 	}
 }

@@ -10,9 +10,12 @@ import (
 	"kstate/model/znode"
 )
 
-// This file takes the problems that "kstate audit" finds in any cluster, and reports what they mean
-// for a migration. That depends on the stage at which the migration reads the faulty znode. It first
-// copies the topics to KRaft and then the rest, and afterwards writes both back to ZooKeeper.
+// This file takes the problems that "kstate audit" finds in any cluster, and reports those that matter
+// to a migration. c.add takes the new finding's kind, which supplies its texts, and its subject.
+//
+// The harm depends on the stage at which the migration reads the faulty znode. It copies the topics to
+// KRaft and then all other metadata (copyingRest), and writes them back to ZooKeeper in the same order
+// (writingBackRest).
 
 // addAuditFindings adds a finding for each of audit's findings that matters to a migration.
 func (c *checker) addAuditFindings() {
@@ -20,11 +23,17 @@ func (c *checker) addAuditFindings() {
 	c.addAuditedBrokers()
 	c.addAuditedTopics()
 	c.addLostAdminRequests()
+	c.addUnparsableConfigs()
+}
 
-	// This needs c.orphans, which addAuditedTopics has filled.
-	for _, f := range c.audit.FindingsOf(rules.ConfigUnparsable) {
-		c.addUnparsableConfig(f.Path, f.Topic)
+// auditSubjects returns the set of topics and partitions for which audit has a finding of one of
+// the given kinds.
+func (c *checker) auditSubjects(kinds ...rules.Kind) map[string]bool {
+	subjects := map[string]bool{}
+	for _, f := range c.audit.FindingsOf(kinds...) {
+		subjects[cmp.Or(f.Partition, f.Topic)] = true
 	}
+	return subjects
 }
 
 // addUnreadZnodes reports the znodes that kstate couldn't read, sorted by path.
@@ -45,19 +54,17 @@ func (c *checker) addAuditedBrokers() {
 	}
 }
 
-// addAuditedTopics reports faulty topics. It records in c.orphans the topics of which only a config
-// is left.
 func (c *checker) addAuditedTopics() {
 	for _, f := range c.audit.FindingsOf(rules.TopicZnodeUnparsable) {
-		c.add("topic-znode-unreadable", f.Topic).atStage(c.firstReadStage(f.Topic, beforeTakeover))
+		c.add("topic-znode-unreadable", f.Topic).atStage(c.stageThatReadsTopicZnode(f.Topic))
 	}
 	for _, f := range c.audit.FindingsOf(rules.DuplicateReplica) {
-		if !c.deleting[f.About().Topic] { // a topic that is marked for deletion isn't copied
+		topicOfPartition := f.About().Topic
+		if !c.isMarkedForDeletion(topicOfPartition) { // such a topic isn't copied
 			c.addOnce("duplicate-replica", f.Partition)
 		}
 	}
 	for _, f := range c.audit.FindingsOf(rules.OrphanTopicConfig) {
-		c.orphans[f.Topic] = true
 		c.add("orphan-topic-config", f.Topic)
 	}
 }
@@ -74,53 +81,28 @@ func (c *checker) addLostAdminRequests() {
 	}
 }
 
-// addUnparsableConfig reports a config that can't be parsed, if the migration would fail on it. The
-// topic is empty for a broker's config.
-func (c *checker) addUnparsableConfig(path, topic string) {
-	parseErr, _ := c.cluster.ZnodeError(path)
-	if parseErr.Ignored {
-		return // Kafka treats this config as empty
-	}
+// addUnparsableConfigs reports the configs of brokers and topics that the migration would fail to parse.
+// It omits those of topics that are being deleted, which are gone before anybody reads them.
+func (c *checker) addUnparsableConfigs() {
+	const kind = "config-value-not-a-string" // named after the usual fault, but it covers all
 
-	readAt, isRead := c.configReadStage(topic)
-	if isRead {
-		c.add("config-value-not-a-string", path).atStage(readAt).because(parseErr.Short())
+	hasOnlyConfig := c.auditSubjects(rules.OrphanTopicConfig)
+	for _, f := range c.audit.FindingsOf(rules.ConfigUnparsable) {
+		parseErr, _ := c.cluster.ZnodeError(f.Path)
+		if parseErr.Ignored {
+			continue // Kafka treats this config as empty
+		}
+
+		isBrokerConfig := f.Topic == ""
+		switch {
+		case isBrokerConfig || c.migrationCopiesTopic(f.Topic):
+			c.add(kind, f.Path).atStage(copyingRest).because(parseErr.Short())
+		case hasOnlyConfig[f.Topic]:
+			c.add(kind, f.Path).atStage(writingBackRest).because(parseErr.Short())
+		}
 	}
 }
 
-// configReadStage returns the stage at which the migration reads a topic's config, or a broker's if
-// topic is empty. It returns false if the config isn't read at all.
-func (c *checker) configReadStage(topic string) (at stage, isRead bool) {
-	if topic == "" {
-		return copyingRest, true
-	}
-
-	topicIsCopied := c.cluster.Lookup(znode.TopicPath(topic)).Exists && !c.view.IsQueued(topic)
-	switch {
-	case topicIsCopied:
-		return copyingRest, true
-	case c.orphans[topic]:
-		return writingBackRest, true
-	}
-	return harmless, false // the topic is being deleted, and its config is gone before anybody reads it
-}
-
-// firstReadStage returns the stage at which one of a topic's znodes is first read. That is
-// usualStage unless the topic is marked for deletion. Such a topic isn't copied, but it is read when
-// the others are written back.
-func (c *checker) firstReadStage(topic string, usualStage stage) stage {
-	if c.deleting[topic] {
-		return writingBackTopics
-	}
-	return usualStage
-}
-
-// auditSubjects returns the set of topics and partitions for which audit has a finding of one of
-// the given kinds.
-func (c *checker) auditSubjects(kinds ...rules.Kind) map[string]bool {
-	subjects := map[string]bool{}
-	for _, f := range c.audit.FindingsOf(kinds...) {
-		subjects[cmp.Or(f.Partition, f.Topic)] = true
-	}
-	return subjects
+func (c *checker) migrationCopiesTopic(topic string) bool {
+	return c.cluster.Lookup(znode.TopicPath(topic)).Exists && !c.isMarkedForDeletion(topic)
 }

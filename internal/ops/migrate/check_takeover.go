@@ -69,7 +69,6 @@ func (c *checker) checkControllerZnode() {
 	if owner, ok := c.kraftControllerInZnode(); ok {
 		why := fmt.Sprintf("id %d, epoch %d", owner.Broker, owner.KRaftEpoch)
 		c.add("kraft-controller-epoch-too-high", znode.ControllerPath).because(why)
-		c.takenIDs[owner.Broker] = true // no new controller may have this ID
 	}
 }
 
@@ -124,16 +123,13 @@ func (c *checker) znodeParseError(path string) (state.ZnodeError, bool) {
 // reserved.broker.max.id is set. Kafka generates the higher IDs.
 const defaultReservedMaxID = 1000
 
-// checkRegistrations checks the znodes below /brokers/ids, and records their IDs in c.registered
-// and c.takenIDs.
+// checkRegistrations checks the znodes below /brokers/ids.
 func (c *checker) checkRegistrations() {
 	for _, z := range c.cluster.Children(znode.BrokerIDsPath) {
 		id, ok := znode.ParseID(znode.ChildName(z.Path))
 		if !ok {
 			continue // addAuditFindings reports it
 		}
-		c.registered[id] = true
-		c.takenIDs[id] = true
 		c.checkBrokerRegistration(id, &z)
 	}
 

@@ -1,8 +1,8 @@
 package migrate
 
 import (
-	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 
 	"kstate/internal/diagnose/rules"
@@ -11,10 +11,12 @@ import (
 
 // KRaft identifies a topic by its ID. This file checks that each topic in ZooKeeper has an ID, that
 // the brokers use the same one, and that no other topic has it.
+//
+// A finding's stage is the point of the migration at which it does harm (see outcome.go).
 
 // checkSameTopicID reports a topic whose ID in ZooKeeper isn't the one that the brokers use.
 func (c *checker) checkSameTopicID(t *model.Topic, idOnBrokers model.Uuid) {
-	if c.deleting[t.Name] || t.ID.IsZero() || idOnBrokers.IsZero() {
+	if c.isMarkedForDeletion(t.Name) || t.ID.IsZero() || idOnBrokers.IsZero() {
 		return
 	}
 	if idOnBrokers != t.ID {
@@ -23,11 +25,11 @@ func (c *checker) checkSameTopicID(t *model.Topic, idOnBrokers model.Uuid) {
 	}
 }
 
-// checkMissingTopicIDs reports every topic without an ID, even in a cluster that never had IDs.
+// checkMissingTopicIDs reports every topic without an ID.
 func (c *checker) checkMissingTopicIDs(idsOnBrokers map[string]model.Uuid) {
-	names, _ := c.audit.TopicsWithoutID()
+	names, _ := c.audit.TopicsWithoutID() // KRaft needs IDs, whether or not other topics have one
 	for _, name := range names {
-		f := c.add("topic-without-id", name).atStage(c.firstReadStage(name, beforeTakeover))
+		f := c.add("topic-without-id", name).atStage(c.stageThatReadsTopicZnode(name))
 		if id := idsOnBrokers[name]; !id.IsZero() {
 			f.because("the brokers use " + id.String())
 		}
@@ -36,62 +38,70 @@ func (c *checker) checkMissingTopicIDs(idsOnBrokers map[string]model.Uuid) {
 
 // checkDuplicateTopicIDs reports the topics that share an ID, sorted by name.
 func (c *checker) checkDuplicateTopicIDs() {
-	var duplicates []Finding
+	stageByTopic := map[string]stage{}
 	for _, shared := range c.audit.FindingsOf(rules.TopicIDDuplicate) {
-		topics, failsAt := c.conflictingTopics(shared.Topics)
+		topics := c.conflictingTopics(shared.Topics)
 		if len(topics) < 2 {
 			continue
 		}
+		failsAt := stageOfIDConflict(topics)
 		for _, t := range topics {
-			f := c.newFinding("duplicate-topic-id", t.Name)
-			f.stage = failsAt
-			duplicates = append(duplicates, f)
+			stageByTopic[t.Name] = failsAt
 		}
 	}
 
-	slices.SortFunc(duplicates, func(a, b Finding) int { return cmp.Compare(a.Subject, b.Subject) })
-	c.findings = append(c.findings, duplicates...)
+	for _, name := range slices.Sorted(maps.Keys(stageByTopic)) {
+		c.add("duplicate-topic-id", name).atStage(stageByTopic[name])
+	}
 }
 
-// conflictingTopics takes the names of topics that share an ID. It returns those that matter to a
-// migration, and the stage at which the migration fails because of them.
-//
-// KRaft keeps only one of the topics, and the others are lost (topicLost). If a lost topic has
-// partitions that the survivor lacks, Kafka fails to remove them from ZooKeeper, and the migration
-// gets stuck before that (writingBackRest).
-func (c *checker) conflictingTopics(names []string) (conflicting []*model.Topic, failsAt stage) {
+// conflictingTopics takes the names of topics that share an ID, of which KRaft keeps only one. It returns
+// those that the migration copies, and any that is being deleted but has partitions that the survivor lacks.
+func (c *checker) conflictingTopics(names []string) []*model.Topic {
 	var copied, beingDeleted []*model.Topic
 	for _, name := range names {
 		t := c.view.Topic(name)
-		if c.deleting[name] {
+		if c.isMarkedForDeletion(name) {
 			beingDeleted = append(beingDeleted, t)
 		} else {
 			copied = append(copied, t)
 		}
 	}
 	if len(copied) == 0 {
-		return nil, harmless
+		return nil
 	}
 
-	// kstate doesn't predict the survivor, so any difference between the copied topics counts.
-	failsAt = topicLost
-	first := copied[0]
-	for _, t := range copied[1:] {
-		if !slices.Equal(partitionNumbers(t), partitionNumbers(first)) {
-			failsAt = writingBackRest
-		}
-	}
-
-	// A topic that is being deleted can't survive, and matters only if it has extra partitions.
-	conflicting = copied
-	isExtra := func(partition int32) bool { return first.Partition(partition) == nil }
+	presumedSurvivor := copied[0] // kstate doesn't predict which one it is
+	var leavingPartitions []*model.Topic
 	for _, t := range beingDeleted {
-		if slices.ContainsFunc(partitionNumbers(t), isExtra) {
-			conflicting = append(conflicting, t)
-			failsAt = writingBackRest
+		if hasPartitionsBeyond(t, presumedSurvivor) {
+			leavingPartitions = append(leavingPartitions, t)
 		}
 	}
-	return conflicting, failsAt
+	return slices.Concat(copied, leavingPartitions)
+}
+
+// stageOfIDConflict returns the stage at which a migration fails because topics share an ID. If their
+// partitions differ, Kafka may fail to remove the surplus ones from ZooKeeper, and gets stuck while it
+// writes the metadata back. Otherwise it goes on, and all but one of the topics are lost.
+func stageOfIDConflict(topics []*model.Topic) stage {
+	partitions := partitionNumbers(topics[0])
+	for _, t := range topics[1:] {
+		if !slices.Equal(partitionNumbers(t), partitions) {
+			return writingBackRest
+		}
+	}
+	return topicLost
+}
+
+// hasPartitionsBeyond reports whether t has a partition that other lacks.
+func hasPartitionsBeyond(t, other *model.Topic) bool {
+	for n := range t.Partitions() {
+		if other.Partition(n) == nil {
+			return true
+		}
+	}
+	return false
 }
 
 func partitionNumbers(t *model.Topic) []int32 {

@@ -1,8 +1,6 @@
 package migrate
 
 import (
-	"maps"
-
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/util/text"
 	"kstate/model"
@@ -26,11 +24,7 @@ func (c *checker) checkTopics(idsOnBrokers map[string]model.Uuid) {
 		}
 	}
 	c.checkDeletions()
-
-	neededBrokers := c.brokersOfCopiedTopics()
-	c.checkMissingBrokers(neededBrokers)
-	maps.Copy(c.takenIDs, neededBrokers) // no KRaft controller may use their IDs
-
+	c.checkMissingBrokers(c.brokersOfCopiedTopics())
 	c.checkMissingTopicIDs(idsOnBrokers)
 	c.checkDuplicateTopicIDs()
 }
@@ -52,9 +46,29 @@ func (c *checker) auditPartitions() auditedPartitions {
 	}
 }
 
+// isMarkedForDeletion reports whether a topic has a marker in /admin/delete_topics.
+func (c *checker) isMarkedForDeletion(topic string) bool { return c.view.IsQueued(topic) }
+
+// stageThatReadsTopicZnode returns the stage at which a migration first reads a topic's own znode. A
+// topic that is marked for deletion isn't copied, but it is read when the others are written back.
+func (c *checker) stageThatReadsTopicZnode(topic string) stage {
+	if c.isMarkedForDeletion(topic) {
+		return writingBackTopics
+	}
+	return beforeTakeover
+}
+
+// stageThatReadsPartitions is like stageThatReadsTopicZnode, but for the states of the topic's partitions.
+func (c *checker) stageThatReadsPartitions(topic string) stage {
+	if c.isMarkedForDeletion(topic) {
+		return writingBackTopics
+	}
+	return copyingTopics
+}
+
 // checkPartitions reports those of t's partitions that have no valid state, or are being reassigned.
 func (c *checker) checkPartitions(t *model.Topic, audited auditedPartitions) {
-	willBeCopied := !c.deleting[t.Name]
+	willBeCopied := !c.isMarkedForDeletion(t.Name)
 	for n, p := range t.Partitions() {
 		tp := model.TP(t.Name, n)
 		if p.Leadership == nil {
@@ -77,13 +91,13 @@ func (c *checker) checkPartitionWithoutState(tp model.TopicPartition, audited au
 
 	name := tp.String()
 	znodeErr, _ := c.cluster.ZnodeError(path)
-	failsAt := c.firstReadStage(tp.Topic, copyingTopics)
+	failsAt := c.stageThatReadsPartitions(tp.Topic)
 	switch {
 	case audited.unparsable[name] && !znodeErr.NotJSON:
 		c.add("state-znode-unreadable", name).atStage(failsAt)
 	case audited.noReplicas[name]:
 		c.add("assignment-empty", name).atStage(failsAt)
-	case c.deleting[tp.Topic]:
+	case c.isMarkedForDeletion(tp.Topic):
 		// The topic is dropped, so a made-up state does no harm.
 	case audited.unparsable[name]:
 		c.add("partition-state-invented", name)
@@ -114,7 +128,7 @@ func (c *checker) checkDeletions() {
 func (c *checker) brokersOfCopiedTopics() map[int32]bool {
 	brokers := map[int32]bool{}
 	for t := range c.view.Topics() {
-		if t.Unreadable != "" || c.deleting[t.Name] {
+		if t.Unreadable != "" || c.isMarkedForDeletion(t.Name) {
 			continue
 		}
 		for _, p := range t.Partitions() {
