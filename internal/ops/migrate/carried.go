@@ -16,6 +16,9 @@ type carriedSetting struct {
 	readBy       kraftRoles // the KRaft nodes that read it from their own config file
 	prerequisite string     // another setting that must be set or true for this one to apply, if any
 	effect       string     // completes the sentence "It controls ..."
+
+	// isDynamic is true if ZooKeeper can hold a default for all brokers, which overrides their files.
+	isDynamic bool
 }
 
 // kraftRoles is a bit set of the roles that a KRaft node can have in process.roles.
@@ -139,6 +142,7 @@ var carriedSettings = []carriedSetting{
 		kafkaDefault: "1",
 		readBy:       kraftBrokerNodes,
 		effect:       "how many replicas must be in sync to accept an acks=all write",
+		isDynamic:    true,
 	},
 
 	// Leader elections.
@@ -148,6 +152,7 @@ var carriedSettings = []carriedSetting{
 		kafkaDefault: "false",
 		readBy:       kraftControllerNodes,
 		effect:       "whether an out-of-sync replica can become the leader, which loses records",
+		isDynamic:    true,
 	},
 	{
 		name:         rebalanceSetting,

@@ -13,7 +13,7 @@ import (
 // unknown if it has a placeholder such as ${NAME}, or if p is a running broker that withholds it.
 func (s *carriedSetting) valueIn(p *Process) (value string, known bool) {
 	raw, set := p.Settings[s.name]
-	if !set && s.name == tokenKeySetting {
+	if !set && s.name == tokenKeySetting { // Kafka still accepts its former name
 		raw, set = p.Settings[oldTokenKeySetting]
 	}
 	if !set {
@@ -107,10 +107,13 @@ func (s *carriedSetting) displayValue(value string) string {
 	return value
 }
 
+// secretInConfigLine stands for a secret in the lines that kstate suggests for a config file.
+const secretInConfigLine = "(that of the brokers)"
+
 // configLine returns the line of a config file that gives s a value. It masks secrets.
 func (s *carriedSetting) configLine(value string) string {
 	if s.typ == secretValue && value != "" {
-		return s.name + "=(that of the brokers)"
+		return s.name + "=" + secretInConfigLine
 	}
 	return s.name + "=" + value
 }

@@ -6,10 +6,10 @@ import (
 )
 
 // This file checks that access control survives a migration. Each node needs the authorizer for its
-// mode, and the same super users and principal names as the current brokers, which are those whose
-// settings the cluster enforces at present.
+// mode, and the same principal names as the current brokers, which are those whose settings the cluster
+// enforces at present. These are "carried" settings: the operator must copy them to the KRaft nodes by hand.
 //
-// A finding starts with the default texts of its kind, and a check replaces those that don't fit.
+// c.add takes a finding's kind, which supplies default texts (see kinds.go), and its subject.
 
 // Kafka's own authorizers.
 const (
@@ -25,118 +25,68 @@ var zooKeeperAuthorizers = []string{aclAuthorizerClass, simpleACLAuthorizerClass
 
 // checkAuthorizer checks that p has an authorizer if the cluster enforces ACLs, and that the
 // authorizer suits p's mode.
-func (c *checker) checkAuthorizer(p *Process, currentBrokers []*Process, all []Process) {
+func (c *carriedChecker) checkAuthorizer(p *Process) {
 	class := p.authorizer()
 	switch {
 	case class == "":
-		if clusterEnforcesACLs(currentBrokers, all) {
-			c.addMissingAuthorizer(p)
+		if c.clusterEnforcesACLs() {
+			c.add("authorizer-missing", p.Name).
+				withEffect(p.effectOfNoAuthorizer()).
+				fixBySetting(authorizerSetting, p.suitableAuthorizer())
 		}
 
 	case isMisspelledAuthorizer(class):
 		c.addInvalidSetting(p, authorizerSetting, "Kafka has no class %s", class).
 			fixBySetting(authorizerSetting, p.suitableAuthorizer())
 
-	case p.isKRaft():
-		c.checkKRaftAuthorizer(p, currentBrokers)
-
-	case class == standardAuthorizer:
-		// p is in ZooKeeper mode. If its authorizer is a custom one, checkZooKeeperBroker reports that.
-		c.add("authorizer-of-other-mode", p.Name).
+	case p.hasAuthorizerOfOtherMode():
+		f := c.add("authorizer-of-other-mode", p.Name).
 			because(class).
-			atStage(beforeTakeover).
-			fixBySetting(authorizerSetting, aclAuthorizerClass)
+			fixBySetting(authorizerSetting, p.suitableAuthorizer())
+		if p.isZooKeeperBroker() {
+			f.atStage(beforeTakeover)
+		}
+
+	case p.isKRaft():
+		c.compareAuthorizerWithBrokers(p)
 	}
 }
 
 // clusterEnforcesACLs reports whether a current broker has an authorizer. If no current broker is
 // known, any node's authorizer counts.
-func clusterEnforcesACLs(currentBrokers []*Process, all []Process) bool {
-	if len(currentBrokers) == 0 {
-		return slices.ContainsFunc(all, func(p Process) bool { return p.usesAnyAuthorizer() })
+func (c *carriedChecker) clusterEnforcesACLs() bool {
+	if len(c.currentBrokers) == 0 {
+		return slices.ContainsFunc(c.nodes, func(p Process) bool { return p.usesAnyAuthorizer() })
 	}
-	return slices.ContainsFunc(currentBrokers, (*Process).usesAnyAuthorizer)
+	return slices.ContainsFunc(c.currentBrokers, (*Process).usesAnyAuthorizer)
 }
 
-func (c *checker) addMissingAuthorizer(p *Process) {
-	f := c.add("authorizer-missing", p.Name).fixBySetting(authorizerSetting, p.suitableAuthorizer())
+func (p *Process) effectOfNoAuthorizer() string {
 	if p.isController() {
-		f.Effect = "Once it is active, every user may create, change and delete every topic and every setting."
-	} else {
-		f.Effect = "Every user may read and write every topic through it."
+		return "Once it is active, every user may create, change and delete every topic and every setting."
 	}
+	return "Every user may read and write every topic through it."
 }
 
-// checkKRaftAuthorizer checks the authorizer of a node in KRaft mode that has one.
-func (c *checker) checkKRaftAuthorizer(p *Process, currentBrokers []*Process) {
+// compareAuthorizerWithBrokers checks a KRaft node that has StandardAuthorizer or a custom authorizer.
+func (c *carriedChecker) compareAuthorizerWithBrokers(p *Process) {
 	class := p.authorizer()
-	brokersHaveNone := len(currentBrokers) > 0 && !slices.ContainsFunc(currentBrokers, (*Process).usesAnyAuthorizer)
-	brokersUseIt := slices.ContainsFunc(currentBrokers, func(b *Process) bool { return b.authorizer() == class })
 
-	switch {
-	case isZooKeeperAuthorizer(class):
-		c.add("authorizer-of-other-mode", p.Name).because(class).fixBySetting(authorizerSetting, standardAuthorizer)
-
-	case brokersHaveNone:
-		const fix = "If the brokers enforce ACLs today, it is their file that lacks it. " +
-			"Remove authorizer.class.name, unless you want that change."
+	// Either the node starts to enforce ACLs, or the given broker files aren't those in use.
+	if !c.clusterEnforcesACLs() {
+		const brokersClass = ""
 		s := mustFindCarriedSetting(authorizerSetting)
-		c.addCarriedDifference(s, p, s.contrastWithBrokers(class, ""), fix)
+		c.addSettingDiffers(p, s).
+			because(s.contrastWithBrokers(class, brokersClass)).
+			withFix("If the brokers enforce ACLs today, it is their file that lacks it. " +
+				"Remove authorizer.class.name, unless you want that change.")
+		return
+	}
 
-	case class != standardAuthorizer && !brokersUseIt:
-		// If brokers in ZooKeeper mode use the same custom authorizer, they have this finding already.
+	// A custom authorizer that the brokers use too is reported for them, by checkZooKeeperBroker.
+	brokersUseIt := slices.ContainsFunc(c.currentBrokers, func(b *Process) bool { return b.authorizer() == class })
+	if class != standardAuthorizer && !brokersUseIt {
 		c.add("custom-authorizer", p.Name).because(class)
-	}
-}
-
-// checkSuperUsersAreSet reports a controller that would reject its own cluster for lack of
-// super users. Until it has read the metadata log it admits only super users, so the voters can't
-// elect a leader. Also, the brokers' ACLs aren't copied until the brokers have registered.
-// Kafka: StandardAuthorizerData.authorize.
-func (c *checker) checkSuperUsersAreSet(p *Process, currentBrokers []*Process) {
-	if !p.isController() || p.authorizer() != standardAuthorizer {
-		return
-	}
-	superUsers := mustFindCarriedSetting(superUsersSetting)
-	if users, known := superUsers.valueIn(p); !known || users != "" {
-		return
-	}
-
-	// A single voter needs no votes from others, and allow.everyone.if.no.acl.found admits the brokers.
-	allowEveryone, _ := mustFindCarriedSetting(allowEveryoneSetting).valueIn(p)
-	if allowEveryone == "true" && len(p.voters()) <= 1 {
-		return
-	}
-
-	// The fix suggests the first broker's super users, if it has any.
-	f := c.add("super-users-missing", p.Name).about(superUsersSetting)
-	if onBrokers := superUsers.distinctValuesIn(currentBrokers); len(onBrokers) > 0 && onBrokers[0] != "" {
-		f.fixBySetting(superUsersSetting, onBrokers[0])
-	}
-}
-
-// kindMoreSuperUsers is the kind of finding for super users that the current brokers don't have.
-const kindMoreSuperUsers = "more-super-users"
-
-// compareSuperUsers compares p's super users with those of the current brokers.
-func (c *checker) compareSuperUsers(p *Process, ownUsers, brokersUsers []string) {
-	if missing := without(brokersUsers, ownUsers); len(missing) > 0 {
-		// The suggested value keeps p's users, because the controllers may need their own.
-		suggested := strings.Join(slices.Concat(ownUsers, missing), ";")
-
-		if lacksAll := len(missing) == len(brokersUsers); lacksAll {
-			f := c.add("super-users-missing", p.Name).fixBySetting(superUsersSetting, suggested)
-			if !p.isController() {
-				f.atStage(brokerRestarts) // a broker's file takes effect later than a controller's
-			}
-		} else {
-			s := mustFindCarriedSetting(superUsersSetting)
-			c.addCarriedDifference(s, p, "super.users lacks "+strings.Join(missing, ", "), "Set super.users="+suggested)
-		}
-	}
-
-	if extra := without(ownUsers, brokersUsers); len(extra) > 0 {
-		c.add(kindMoreSuperUsers, p.Name).because(strings.Join(extra, ", ")).about(superUsersSetting)
 	}
 }
 
@@ -147,9 +97,9 @@ var principalSettings = []string{
 	"sasl.kerberos.principal.to.local.rules",
 }
 
-// compareListenerPrincipals compares a KRaft broker's principalSettings with those that a current
+// checkListenerPrincipals compares a KRaft broker's principalSettings with those that a current
 // broker overrides for a single listener. compareSetting sees only the general values.
-func (c *checker) compareListenerPrincipals(p *Process, currentBrokers []*Process) {
+func (c *carriedChecker) checkListenerPrincipals(p *Process) {
 	if !p.isKRaftBroker() {
 		return
 	}
@@ -160,23 +110,23 @@ func (c *checker) compareListenerPrincipals(p *Process, currentBrokers []*Proces
 			continue
 		}
 		for _, listener := range p.listenerNames(listenersSetting) {
-			c.compareListenerOverride(s, listener, p, currentBrokers)
+			c.compareListenerOverride(p, s, listener)
 		}
 	}
 }
 
 // compareListenerOverride compares p with the first current broker that overrides s for the listener.
-func (c *checker) compareListenerOverride(s *carriedSetting, listener string, p *Process, currentBrokers []*Process) {
+func (c *carriedChecker) compareListenerOverride(p *Process, s *carriedSetting, listener string) {
 	override := s.listenerOverride(listener)
-	i := slices.IndexFunc(currentBrokers, func(b *Process) bool { return b.Settings[override.name] != "" })
+	i := slices.IndexFunc(c.currentBrokers, func(b *Process) bool { return b.Settings[override.name] != "" })
 	if i < 0 {
 		return
 	}
 
 	value, known := s.valueForListener(listener, p)
-	expected, expectedKnown := s.valueForListener(listener, currentBrokers[i])
+	expected, expectedKnown := s.valueForListener(listener, c.currentBrokers[i])
 	if known && expectedKnown && value != expected {
-		c.addDiffersFromBrokers(override, p, value, expected)
+		c.addWrongValue(p, override, value, expected)
 	}
 }
 
@@ -191,6 +141,14 @@ func (p *Process) suitableAuthorizer() string {
 		return aclAuthorizerClass
 	}
 	return standardAuthorizer
+}
+
+// hasAuthorizerOfOtherMode reports whether p has one of Kafka's authorizers that can't work in p's mode.
+func (p *Process) hasAuthorizerOfOtherMode() bool {
+	if p.isKRaft() {
+		return isZooKeeperAuthorizer(p.authorizer())
+	}
+	return p.authorizer() == standardAuthorizer
 }
 
 func isZooKeeperAuthorizer(class string) bool { return slices.Contains(zooKeeperAuthorizers, class) }

@@ -62,9 +62,9 @@ func (c *checker) checkKeepsBrokerID(newFile *Process) {
 	}
 
 	why := fmt.Sprintf("node.id is %d, and the cluster has no such broker", id)
-	f := c.add("broker-files-differ", newFile.Name).because(why).about("node.id")
-	f.Effect = "A broker does not start on its logs with another id."
-	f.Fix = "Keep the broker's id, unless this is a new broker."
+	c.add("broker-files-differ", newFile.Name).because(why).about("node.id").
+		withEffect("A broker does not start on its logs with another id.").
+		withFix("Keep the broker's id, unless this is a new broker.")
 }
 
 // zooKeeperFileFor returns the given broker's file for ZooKeeper mode or, failing that, the first

@@ -11,12 +11,12 @@ func (c *checker) suggestControllerSettings(brokers []*Process) {
 	for i := range carriedSettings {
 		s := &carriedSettings[i]
 		readByControllers := s.readBy&kraftControllerNodes != 0
-		if !readByControllers || c.hasClusterDefault(s.name) {
+		if !readByControllers || c.hasClusterDefault(s) {
 			continue // the migration copies a cluster-wide default, which overrides the file
 		}
 
 		if len(s.distinctValuesIn(brokers)) == 0 {
-			c.addBrokerValueNotChecked(s, brokers)
+			c.addBrokerValueNotChecked(brokers, s)
 		}
 		lines = append(lines, s.controllerLines(brokers)...)
 	}

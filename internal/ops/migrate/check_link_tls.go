@@ -24,13 +24,16 @@ func (c *checker) checkHandshake(l link) (ok bool) {
 	return true
 }
 
+// noClientAuth is the default of ssl.client.auth: the server asks for no certificate.
+const noClientAuth = "none"
+
 // clientAuth returns the server's ssl.client.auth. With SASL, only the listener's override counts.
 // Kafka: ChannelBuilders.create.
 func (l link) clientAuth() string {
-	if l.protocol == "SSL" {
-		return cmp.Or(l.effectiveSetting(l.server, clientAuthSetting), "none")
+	if l.protocol == sslProtocol {
+		return cmp.Or(l.effectiveSetting(l.server, clientAuthSetting), noClientAuth)
 	}
-	return cmp.Or(l.listenerOverride(l.server, clientAuthSetting), "none")
+	return cmp.Or(l.listenerOverride(l.server, clientAuthSetting), noClientAuth)
 }
 
 // keyStoreSettings are the alternative ways to give a node a certificate.

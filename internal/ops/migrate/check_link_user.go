@@ -24,9 +24,9 @@ func (l link) clientUser() string {
 	}
 
 	switch l.protocol {
-	case "PLAINTEXT":
+	case plaintextProtocol:
 		return anonymous
-	case "SSL":
+	case sslProtocol:
 		return l.certificateUser()
 	default: // SASL_PLAINTEXT or SASL_SSL
 		return l.saslUser()
@@ -42,7 +42,7 @@ func (l link) hasCustomPrincipalBuilder() bool {
 // certificateUser returns the principal for the certificate in the client's key store. The key
 // store is usually on another host, and the user is unknown unless this machine has it too.
 func (l link) certificateUser() string {
-	if l.clientAuth() == "none" || !l.hasKeyStore(l.client) {
+	if l.clientAuth() == noClientAuth || !l.hasKeyStore(l.client) {
 		return anonymous // the client shows no certificate
 	}
 

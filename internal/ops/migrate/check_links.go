@@ -61,7 +61,7 @@ func (c *checker) checkLink(l link) {
 	if l.protocol == "" || l.protocol != l.client.effectiveProtocol(l.listener) {
 		return // checkProtocolMap and checkSameSecurityProtocols look for these mistakes
 	}
-	if l.protocol != "PLAINTEXT" {
+	if l.protocol != plaintextProtocol {
 		c.needsNodeCredentials = true // the report says that kstate can't verify them
 	}
 	if l.client.mayBeIncomplete || l.server.mayBeIncomplete {

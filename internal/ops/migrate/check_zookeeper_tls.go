@@ -22,55 +22,68 @@ const (
 	nettySocket = "org.apache.zookeeper.ClientCnxnSocketNetty"
 )
 
-// checkZooKeeperTLS checks p's TLS settings for ZooKeeper against those of the cluster's current
-// brokers, if p is a controller that takes part in the migration.
+// checkZooKeeperTLS checks the TLS settings of p, if it is a controller that takes part in the migration.
+// Call it after compareSetting, which checks only the switch zookeeper.ssl.client.enable.
 func (c *checker) checkZooKeeperTLS(p *Process, brokers []*Process) {
 	if !p.isController() || !p.hasMigrationFlag() {
 		return
 	}
 
-	tlsBroker := brokerWithZooKeeperTLS(brokers)
-	if isOn(p.Settings, zooKeeperTLSSetting) {
-		c.checkZooKeeperSocketAndStores(p, tlsBroker)
-		return
-	}
+	broker := brokerWithZooKeeperTLS(brokers)
+	brokersUseTLS := broker != nil
+	controllerUsesTLS := isOn(p.Settings, zooKeeperTLSSetting)
+	switch {
+	case controllerUsesTLS && brokersUseTLS:
+		c.compareZooKeeperTLS(p, broker)
 
-	// If only the brokers use TLS, compareSetting has reported that one setting. The controller needs
-	// the others too.
-	if f := c.findingFor(p, zooKeeperTLSSetting); f != nil && tlsBroker != nil {
-		f.fixByCopyingZooKeeperTLS(tlsBroker)
+	case controllerUsesTLS:
+		if !p.has(zooKeeperSocketSetting) && !p.mayBeIncomplete {
+			c.addMissingZooKeeperSocket(p)
+		}
+
+	case brokersUseTLS:
+		// The switch alone wouldn't do, so its finding must suggest the other settings too.
+		if f := c.findingFor(p, zooKeeperTLSSetting); f != nil {
+			f.fixByCopyingZooKeeperTLS(broker)
+		}
 	}
 }
 
-// checkZooKeeperSocketAndStores checks that a controller that has TLS enabled also has the Netty
-// socket and the stores. broker is nil if no broker uses TLS. Then only the socket is required.
-func (c *checker) checkZooKeeperSocketAndStores(controller, broker *Process) {
-	onlyBrokerHas := func(setting string) bool {
-		return broker != nil && broker.has(setting) && !controller.has(setting)
-	}
+// compareZooKeeperTLS checks that a controller has the socket and the stores that a broker has. Both
+// have TLS enabled.
+func (c *checker) compareZooKeeperTLS(controller, broker *Process) {
+	lacks := func(setting string) bool { return broker.has(setting) && !controller.has(setting) }
 
 	// A container image or a template may add what the file lacks, so nothing is certainly missing.
 	if controller.mayBeIncomplete {
-		if onlyBrokerHas(zooKeeperSocketSetting) {
-			c.add("setting-not-known", controller.Name).because(zooKeeperSocketSetting).about(zooKeeperSocketSetting)
+		if lacks(zooKeeperSocketSetting) {
+			c.addSettingMayBeMissing(controller, zooKeeperSocketSetting)
 		}
 		return
 	}
 
-	needsSocket := broker == nil || broker.has(zooKeeperSocketSetting)
-	if needsSocket && !controller.has(zooKeeperSocketSetting) {
-		f := c.addInvalidSetting(controller, zooKeeperSocketSetting, "missing: %s", zooKeeperSocketSetting)
-		f.Effect = "It connects to ZooKeeper without TLS, and exits."
-		f.fixBySetting(zooKeeperSocketSetting, nettySocket)
-		return
-	}
+	switch {
+	case lacks(zooKeeperSocketSetting):
+		c.addMissingZooKeeperSocket(controller)
 
-	if onlyBrokerHas(zooKeeperTrustStoreSetting) || onlyBrokerHas(zooKeeperKeyStoreSetting) {
-		const why = "it lacks the brokers' trust store or key store for ZooKeeper"
-		f := c.add("setting-differs", controller.Name).because(why).about(zooKeeperTLSSetting)
-		f.Effect = "Unless its JVM has them, it cannot connect to ZooKeeper, and exits."
-		f.fixByCopyingZooKeeperTLS(broker)
+	case lacks(zooKeeperTrustStoreSetting) || lacks(zooKeeperKeyStoreSetting):
+		// In a report, the switch stands for all of ZooKeeper's TLS settings.
+		c.addSettingDiffers(controller, mustFindCarriedSetting(zooKeeperTLSSetting)).
+			because("it lacks the brokers' trust store or key store for ZooKeeper").
+			withEffect("Unless its JVM has them, it cannot connect to ZooKeeper, and exits.").
+			fixByCopyingZooKeeperTLS(broker)
 	}
+}
+
+// addSettingMayBeMissing adds a finding that reads "<file> lacks a setting that Kafka needs: <setting>".
+func (c *checker) addSettingMayBeMissing(file *Process, setting string) {
+	c.add("setting-not-known", file.Name).because(setting).about(setting)
+}
+
+func (c *checker) addMissingZooKeeperSocket(controller *Process) {
+	c.addInvalidSetting(controller, zooKeeperSocketSetting, "missing: %s", zooKeeperSocketSetting).
+		withEffect("It connects to ZooKeeper without TLS, and exits.").
+		fixBySetting(zooKeeperSocketSetting, nettySocket)
 }
 
 // fixByCopyingZooKeeperTLS replaces f's fix with the advice to copy broker's TLS settings.
@@ -114,12 +127,10 @@ func zooKeeperTLSLines(broker *Process) []string {
 		if value == "" && !broker.FromFile {
 			continue // a running broker also lists the settings that aren't set
 		}
-
-		setting := carriedSetting{name: name}
-		if !isNonSecret(name) {
-			setting.typ = secretValue // so that configLine masks it
+		if value != "" && !isNonSecret(name) {
+			value = secretInConfigLine
 		}
-		lines = append(lines, setting.configLine(value))
+		lines = append(lines, name+"="+value)
 	}
 	return lines
 }
