@@ -4,9 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
-
-	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kstate/internal/kafka/client"
 	"kstate/internal/kafka/security"
@@ -18,166 +15,102 @@ import (
 // has the migration flag (zookeeper.metadata.migration.enable), and which leader it follows.
 // quorum_ask.go combines the responses.
 
-// ask queries the controller at ctrl.Address and fills in ctrl, including any problem. It returns the
-// quorum's state if ctrl is the leader, and otherwise nil. migration is the content of /migration, or nil.
+// ask queries the controller at ctrl.Address, and fills in ctrl with all that it learns, including any
+// problem. If the controller turns out to be the leader, ask also returns the quorum's state, and otherwise
+// nil. migration is the content of /migration, or nil.
 func (ctrl *Controller) ask(ctx context.Context, c *client.Client, migration *znode.MigrationState) *Leader {
-	if !ctrl.logIn(ctx, c) {
+	login := logInToController(ctx, c, ctrl.Address)
+	ctrl.Contact = login.contact
+	ctrl.Flag = login.migrationFlag
+	if login.err != nil {
+		ctrl.Problem = login.err.Error()
 		return nil
 	}
 
-	leader, err := describeQuorumAt(ctx, c, ctrl.Address)
+	role, err := queryQuorumRole(ctx, c, ctrl.Address)
 	if err != nil {
-		ctrl.recordRequestError(err)
+		ctrl.Problem = err.Error()
+		ctrl.unready = isAuthorizerNotReady(err)
 		return nil
 	}
-	if leader != nil {
-		ctrl.ID = leader.ID
-		leader.readLog(ctx, c, ctrl, migration)
-		return leader
+	if !role.isLeader() {
+		hasResigned := role.followedID == ctrl.ID // it isn't the leader, but still names itself
+		ctrl.followsNoLeader = role.followedID < 0 || hasResigned
+		return nil
 	}
 
-	leaderID, err := leaderKnownTo(ctx, c, ctrl.Address)
-	if err != nil {
-		ctrl.recordRequestError(err)
-		return nil
-	}
-	hasResigned := leaderID == ctrl.ID // it isn't the leader, but still names itself
-	ctrl.followsNoLeader = leaderID < 0 || hasResigned
-	return nil
+	// Only the leader's metadata log shows whether the metadata is copied, and the migration finalized.
+	ctrl.ID = role.leader.ID
+	role.leader.readLog(ctx, c, ctrl, migration)
+	return role.leader
 }
 
-// logIn reports whether the controller accepts kstate's login. It records in ctrl how far the
-// connection got, and the migration flag if the controller reveals it.
-func (ctrl *Controller) logIn(ctx context.Context, c *client.Client) bool {
-	// ApiVersions shows the migration flag without a login, unless the controller insists on TLS.
-	var tlsErr error
-	versions, err := c.APIVersionsBeforeLogin(ctx, ctrl.Address)
+// A controllerLogin is the result of trying to log in to a controller.
+type controllerLogin struct {
+	contact       Contact // whether the controller responds, and whether it rejects the login
+	migrationFlag *bool   // nil if the controller didn't reveal it
+	err           error   // nil if the login succeeded
+}
+
+// logInToController sends ApiVersions twice. Without a login, the response shows that the controller runs
+// and whether it has the migration flag. The second request tests the login.
+func logInToController(ctx context.Context, c *client.Client, address string) controllerLogin {
+	versions, probeErr := c.APIVersionsBeforeLogin(ctx, address)
+	insistsOnTLS := errors.Is(probeErr, client.ErrTLSOnly)
+	if probeErr != nil && !insistsOnTLS {
+		return controllerLogin{contact: NoAnswer, err: probeErr}
+	}
+
+	var flag *bool
+	if !insistsOnTLS {
+		flag = &versions.ZkMigrationReady
+	}
+
+	_, err := c.APIVersions(ctx, address)
 	switch {
 	case err == nil:
-		ctrl.Flag = &versions.ZkMigrationReady
-	case errors.Is(err, client.ErrTLSOnly):
-		tlsErr = err
-	default:
-		ctrl.Contact = NoAnswer
-		ctrl.Problem = err.Error()
-		return false
+		return controllerLogin{contact: Answered, migrationFlag: flag}
+	case insistsOnTLS:
+		return controllerLogin{contact: Refused, err: fmt.Errorf("%w (%w)", probeErr, err)}
+	case errors.Is(err, context.DeadlineExceeded): // it answered the first request, and is only slow
+		return controllerLogin{contact: Answered, migrationFlag: flag, err: err}
 	}
-
-	// The controller runs. Repeat the request, this time with the login.
-	if _, loginErr := c.APIVersions(ctx, ctrl.Address); loginErr != nil {
-		ctrl.Contact, ctrl.Problem = classifyFailedLogin(loginErr, tlsErr)
-		return false
-	}
-	ctrl.Contact = Answered
-	return true
+	return controllerLogin{contact: Refused, migrationFlag: flag, err: explainRefusedLogin(err)}
 }
 
-// classifyFailedLogin says whether a running controller has rejected the login or is only slow, and
-// describes the problem. tlsErr is the TLS alert that it sent before the login, if any.
-func classifyFailedLogin(loginErr, tlsErr error) (contact Contact, problem string) {
-	if tlsErr != nil {
-		return Refused, fmt.Sprintf("%v (%v)", tlsErr, loginErr)
+// explainRefusedLogin returns the controller's own rejection of a login, or else kstate's guess at the cause.
+func explainRefusedLogin(err error) error {
+	if rejection, ok := errors.AsType[*security.LoginError](err); ok {
+		return rejection
 	}
-	if errors.Is(loginErr, context.DeadlineExceeded) {
-		return Answered, loginErr.Error()
-	}
-	if rejection, ok := errors.AsType[*security.LoginError](loginErr); ok {
-		return Refused, rejection.Error()
-	}
-	return Refused, "it requires another login or protocol: " + loginErr.Error()
+	return fmt.Errorf("it requires another login or protocol: %w", err)
 }
 
-// recordRequestError records that a request has failed after the login.
-func (ctrl *Controller) recordRequestError(err error) {
-	ctrl.Problem = err.Error()
-
-	// Until a controller has followed a leader, its authorizer fails for all but super users.
-	// Kafka: AuthorizerNotReadyException.
-	if nodeErr, ok := errors.AsType[*client.NodeError](err); ok && nodeErr.Code == model.ErrUnknownServerError {
-		ctrl.unready = true
-	}
+// A quorumRole is a controller's own view of its place in the quorum.
+type quorumRole struct {
+	leader     *Leader // the quorum's state, which only the leader reports
+	followedID int32   // for any other controller, the ID of its leader; negative if it has none
 }
 
-// describeQuorumAt requests the quorum's state from a controller, or from a broker in KRaft mode,
-// which forwards the request to the leader. It returns nil, and no error, if a controller responds
-// that it isn't the leader.
-func describeQuorumAt(ctx context.Context, c *client.Client, address string) (*Leader, error) {
-	request := kmsg.NewPtrDescribeQuorumRequest()
-	request.Topics = []kmsg.DescribeQuorumRequestTopic{{
-		Topic:      metadataTopicName,
-		Partitions: []kmsg.DescribeQuorumRequestTopicPartition{{Partition: 0}},
-	}}
-	r, err := c.AskAt(ctx, address, request)
+func (r quorumRole) isLeader() bool { return r.leader != nil }
+
+// queryQuorumRole finds out whether the controller at address is the leader, or else which one it follows.
+func queryQuorumRole(ctx context.Context, c *client.Client, address string) (quorumRole, error) {
+	leader, err := describeQuorumAt(ctx, c, address)
 	if err != nil {
-		return nil, fmt.Errorf("DescribeQuorum: %w", err)
+		return quorumRole{}, err
+	}
+	if leader != nil {
+		return quorumRole{leader: leader}, nil
 	}
 
-	response := r.(*kmsg.DescribeQuorumResponse)
-	if response.ErrorCode != 0 {
-		return nil, &client.NodeError{Request: kmsg.DescribeQuorum, Code: model.KafkaError(response.ErrorCode)}
-	}
-	if len(response.Topics) == 0 || len(response.Topics[0].Partitions) == 0 {
-		return nil, errors.New("DescribeQuorum: the answer is empty")
-	}
-
-	p := &response.Topics[0].Partitions[0]
-	code := model.KafkaError(p.ErrorCode)
-	if code == model.ErrNotLeaderOrFollower {
-		return nil, nil
-	}
-	if code != model.ErrNone {
-		return nil, &client.NodeError{Request: kmsg.DescribeQuorum, Code: code}
-	}
-
-	leader := &Leader{ID: p.LeaderID, Epoch: p.LeaderEpoch, Offset: p.HighWatermark}
-	for _, observer := range p.Observers {
-		leader.Brokers = append(leader.Brokers, observer.ReplicaID)
-	}
-	slices.Sort(leader.Brokers)
-	return leader, nil
+	followedID, err := leaderKnownTo(ctx, c, address)
+	return quorumRole{followedID: followedID}, err
 }
 
-// outdatedEpoch is a leader epoch that is lower than that of any elected leader.
-const outdatedEpoch = 0
-
-// leaderKnownTo returns the ID of the leader that a controller follows, which is negative if there
-// is none. It tries two requests, because they need different permissions: DescribeCluster needs
-// Alter, which operators have, and Fetch needs ClusterAction, which brokers have. Kafka: ControllerApis.
-func leaderKnownTo(ctx context.Context, c *client.Client, address string) (int32, error) {
-	if described := describeClusterAt(ctx, c, address); described != nil {
-		return described.ControllerID, nil
-	}
-
-	// The controller rejects a fetch with an outdated epoch, and names the leader in its response.
-	r, err := c.AskAt(ctx, address, newFetchRequest(outdatedEpoch, logPosition{}))
-	if err != nil {
-		return unknownID, fmt.Errorf("request Fetch: %w", err)
-	}
-
-	response := r.(*kmsg.FetchResponse)
-	if response.ErrorCode != 0 || len(response.Topics) == 0 || len(response.Topics[0].Partitions) == 0 {
-		return unknownID, &client.NodeError{Request: kmsg.Fetch, Code: model.KafkaError(response.ErrorCode)}
-	}
-	p := &response.Topics[0].Partitions[0]
-	if p.CurrentLeader.LeaderEpoch < 0 { // the response omits the leader
-		return unknownID, &client.NodeError{Request: kmsg.Fetch, Code: model.KafkaError(p.ErrorCode)}
-	}
-	return p.CurrentLeader.LeaderID, nil
-}
-
-// describeClusterAt returns a controller's response to DescribeCluster, or nil if the request fails.
-func describeClusterAt(ctx context.Context, c *client.Client, address string) *kmsg.DescribeClusterResponse {
-	const controllerEndpoints = 2 // Kafka: EndpointType.CONTROLLER
-	request := kmsg.NewPtrDescribeClusterRequest()
-	request.EndpointType = controllerEndpoints
-	r, err := c.AskAt(ctx, address, request)
-	if err != nil {
-		return nil
-	}
-
-	response := r.(*kmsg.DescribeClusterResponse)
-	if response.ErrorCode != 0 {
-		return nil
-	}
-	return response
+// isAuthorizerNotReady reports whether err comes from a controller that has not yet followed a leader.
+// Until it has, its authorizer fails for all but super users. Kafka: AuthorizerNotReadyException.
+func isAuthorizerNotReady(err error) bool {
+	nodeErr, ok := errors.AsType[*client.NodeError](err)
+	return ok && nodeErr.Code == model.ErrUnknownServerError
 }

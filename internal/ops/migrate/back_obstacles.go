@@ -1,0 +1,99 @@
+package migrate
+
+import (
+	"fmt"
+
+	"kstate/internal/diagnose/rules"
+	"kstate/internal/util/text"
+	"kstate/model"
+)
+
+// This file finds the reasons for which "kstate migrate back" refuses to return a cluster to ZooKeeper
+// mode. The rollback lets a broker become the controller, which is safe only after all KRaft nodes have
+// stopped.
+
+// obstacleToRollback returns the gravest reason why kstate must not roll back the znodes yet, or ""
+// if it may.
+func (b *statusBuilder) obstacleToRollback() string {
+	st := b.status
+	kraftBrokers := b.brokers(KRaftMode)
+
+	switch {
+	case b.is(Finalized):
+		return "the migration is finalized: there is no way back"
+
+	case st.nodes.finalization != noFinalizationSeen:
+		// Finalization has at least been attempted, so stopping the controllers would lose changes.
+		return b.baseRollbackVerdict().Reason
+
+	case st.stall == stallForeignCluster:
+		// "KRaft controller 3000 at host:9093 has another cluster id (A) than ZooKeeper (B)"
+		mismatch := st.Controllers.clusterIDMismatchText(st.znodes.clusterID)
+		return mismatch + ". kstate migrate status says what to check"
+
+	case b.showsRunningController():
+		return runningControllerObstacle(st.Controllers.where(Controller.isRunning), kraftBrokers)
+
+	case len(kraftBrokers) > 0:
+		return fmt.Sprintf(
+			"restart %s in ZooKeeper mode first: in KRaft mode, brokers don't listen to a controller in ZooKeeper",
+			model.NameBrokers(kraftBrokers))
+	}
+	return b.obstacleBesidesControllers()
+}
+
+// showsRunningController reports whether anything shows that a KRaft controller runs. Dual-write mode does,
+// even if no controller responds.
+func (b *statusBuilder) showsRunningController() bool {
+	return b.Cluster.Config().DualWrite || b.Quorum.anyIsRunning()
+}
+
+// runningControllerObstacle tells the operator what to do about a running KRaft controller, which would take
+// over again after a rollback. identified is empty if kstate can't say which controllers run.
+func runningControllerObstacle(identified Controllers, kraftBrokers []string) string {
+	const stopAll = "a KRaft controller is running, and would begin again: stop all KRaft controllers first"
+
+	switch {
+	case len(kraftBrokers) > 0: // they need their controllers until they are back in ZooKeeper mode
+		return text.Pluralf(len(kraftBrokers),
+			"a KRaft controller is running, and %s still runs in KRaft mode. kstate migrate status says what to do first",
+			"a KRaft controller is running, and %s still run in KRaft mode. kstate migrate status says what to do first",
+			model.NameBrokers(kraftBrokers))
+	case len(identified) > 0: // "... first (controller 3000 is up)"
+		return stopAll + text.Pluralf(len(identified), " (%s is up)", " (%s are up)", identified)
+	}
+	return stopAll
+}
+
+// obstacleBesidesControllers returns what would prevent a rollback even if no KRaft controller were running,
+// or "" if nothing would.
+func (b *statusBuilder) obstacleBesidesControllers() string {
+	// A KRaft controller that skipped the initial copy knows no topics, and deletes them from ZooKeeper.
+	if b.copySkipped() && (b.is(DualWrite) || b.LostTopics > 0) {
+		return "the topics are gone from ZooKeeper: restore them first"
+	}
+
+	// After the takeover, only a broker's own response shows whether it runs in KRaft mode.
+	if !b.kraftOwnsController() || b.status.nodes.brokersQueried {
+		return ""
+	}
+	if unregistered := b.brokersMissingFromZooKeeper(); len(unregistered) > 0 {
+		return fmt.Sprintf(
+			"not registered in ZooKeeper, and so either down or in KRaft mode: %s. Pass --bootstrap-server to find out",
+			model.NameBrokers(unregistered))
+	}
+	return ""
+}
+
+// brokersMissingFromZooKeeper returns the IDs of brokers that have replicas but aren't registered.
+func (b *statusBuilder) brokersMissingFromZooKeeper() []string {
+	var ids []string
+	for _, broker := range rules.OfCluster(b.Cluster).Unregistered() {
+		// A broker that is only the target of a reassignment has no mode, and doesn't count.
+		id := text.Itoa(broker)
+		if _, hasMode := b.status.Modes[id]; hasMode {
+			ids = append(ids, id)
+		}
+	}
+	return ids
+}
