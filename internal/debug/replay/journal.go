@@ -52,7 +52,7 @@ func playJournal(p *Player, open journalOpener) error {
 
 	if hasBeginning := in.Complete(); !hasBeginning {
 		warning := fmt.Sprintf("%s begins with record %d; what was before is not known", in.Paths()[0], in.Header.From)
-		p.Warn("missing", warning)
+		p.Warn(dataMissing, warning)
 	}
 
 	for p.err == nil {
@@ -75,9 +75,9 @@ func handleJournalEnd(p *Player, readErr error) error {
 		return readErr
 	}
 
-	kind := "damaged"
+	kind := dataDamaged
 	if errors.Is(readErr, io.ErrUnexpectedEOF) {
-		kind = "torn" // The last record is incomplete.
+		kind = lastRecordTorn
 	}
 	p.Warn(kind, readErr.Error())
 	return nil

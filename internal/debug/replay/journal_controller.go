@@ -151,7 +151,7 @@ func (c *journalController) playSteps(rec *journal.Record, reproduced int) {
 
 // reportGap warns that records are missing, and marks the reconstructed state as incomplete.
 func (c *journalController) reportGap(gap *journal.Record) {
-	c.player.Warn("missing", gap.Text)
+	c.player.Warn(dataMissing, gap.Text)
 	c.hasReadCluster = false
 	c.memory.completeSinceElection = false
 }

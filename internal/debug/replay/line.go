@@ -15,7 +15,7 @@ import (
 // bundle (a zip file for sharing that history).
 type Line struct {
 	At   int64  `json:"at"`   // Unix milliseconds
-	Type string `json:"type"` // transition, event, input, step, write, leadership, failure or doubt
+	Type string `json:"type"` // one of the lineType constants
 	What string `json:"what"` // the description that is printed
 
 	// Where the record came from.
@@ -42,11 +42,34 @@ type Line struct {
 	Doubt string `json:"doubt,omitempty"`
 }
 
-// lineOf converts e to a Line. Its type is "step" or "input", unless a more specific one applies.
+// The values of Line.Type.
+const (
+	lineTypeTransition = "transition" // a partition or replica changed its state
+	lineTypeEvent      = "event"      // the controller began an event
+	lineTypeStep       = "step"       // any other step of the controller
+	lineTypeWrite      = "write"      // znodes were changed
+	lineTypeInput      = "input"      // any other input
+	lineTypeLeadership = "leadership" // a partition's leader and ISR
+	lineTypeFailure    = "failure"    // a warning or error that Kafka logged
+	lineTypeWarning    = "doubt"      // a part of the recording is damaged or missing
+
+	// These occur only in bundles, which need them to restore the entries.
+	lineTypeEnd    = "end"    // the controller ended an event
+	lineTypeRemark = "remark" // a text for the reader
+)
+
+// Some values of Line.Doubt and Entry.WarningKind.
+const (
+	dataDamaged    = "damaged"
+	dataMissing    = "missing"
+	lastRecordTorn = "torn"
+)
+
+// lineOf converts e to a Line. It picks the most specific type that applies.
 func lineOf(e *Entry) *Line {
 	l := &Line{
 		At:       e.At,
-		Type:     "step",
+		Type:     lineTypeStep,
 		What:     query.Record{Record: &e.Record}.Text(),
 		Who:      e.Who,
 		Event:    e.EventSeq,
@@ -56,9 +79,9 @@ func lineOf(e *Entry) *Line {
 
 	switch step := e.Step.(type) {
 	case nil:
-		l.Type = "input"
+		l.Type = lineTypeInput
 	case *model.Begin:
-		l.Type = "event"
+		l.Type = lineTypeEvent
 	case *model.MovePartition:
 		l.setTransition(step.TopicPartition.String(), step.From.String(), step.To.String(), step.Reason)
 		l.setLeadership(step.Leadership)
@@ -67,14 +90,14 @@ func lineOf(e *Entry) *Line {
 		l.setLeadership(step.Leadership)
 	case *model.Log:
 		if isRecordingWarning(e) {
-			l.Type = "doubt"
+			l.Type = lineTypeWarning
 			l.What = step.Text
 		}
 	}
 
 	// An input from ZooKeeper's transaction log has its own description and origin.
 	if write, ok := e.Input.(*history.Written); ok {
-		l.Type = "write"
+		l.Type = lineTypeWrite
 		l.What = write.What
 		l.Who = write.Who
 		l.Zxid = write.Zxid
@@ -84,7 +107,7 @@ func lineOf(e *Entry) *Line {
 }
 
 func (l *Line) setTransition(subject, from, to, reason string) {
-	l.Type = "transition"
+	l.Type = lineTypeTransition
 	l.Subject = subject
 	l.From = from
 	l.To = to
@@ -148,7 +171,7 @@ func (l *Line) styledDescription() term.Span {
 	}
 
 	switch {
-	case l.Type == "failure":
+	case l.Type == lineTypeFailure:
 		return term.Warn.Of(description)
 	case l.Leader != nil && *l.Leader == model.NoLeader:
 		return term.Removed.Of(description)

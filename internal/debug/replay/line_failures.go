@@ -92,7 +92,7 @@ func (p *failurePrinter) add(e *Entry) error {
 }
 
 func (p *failurePrinter) lineFor(e *Entry, description string) Line {
-	return Line{At: e.At, Type: "failure", Subject: p.tp.String(), Who: e.Who, What: description}
+	return Line{At: e.At, Type: lineTypeFailure, Subject: p.tp.String(), Who: e.Who, What: description}
 }
 
 // flush prints the repeat count and last occurrence of each repeated failure, then resets the counts.

@@ -123,7 +123,7 @@ func (h *leadershipHistory) printChange() error {
 func (h *leadershipHistory) initialLine(current *model.LeaderIsrAndControllerEpoch) *Line {
 	return &Line{
 		At:      cmp.Or(h.from, h.player.firstTreeAt, h.player.now),
-		Type:    "leadership",
+		Type:    lineTypeLeadership,
 		What:    "at the beginning: " + describeLeadershipChange(h.printed, current),
 		Subject: h.tp.String(),
 	}
@@ -140,7 +140,7 @@ func (h *leadershipHistory) changeLine(current *model.LeaderIsrAndControllerEpoc
 	cause := lineOf(h.previous)
 	return &Line{
 		At:       cause.At,
-		Type:     "leadership",
+		Type:     lineTypeLeadership,
 		What:     description,
 		Who:      cause.Who,
 		Zxid:     cause.Zxid,

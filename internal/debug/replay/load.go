@@ -27,8 +27,6 @@ func (s *Source) Load(span Span, budgetBytes int64, isStart func(*Entry) bool) (
 		isStart:     isStart,
 		budgetBytes: budgetBytes,
 		history:     history.New(budgetBytes),
-		start:       notFound,
-		lastKnown:   notFound,
 		result: &Loaded{
 			Frame:        frame.Frame{Mode: s.Mode, ReadOnly: true, Source: s.Name},
 			warningKinds: map[string]string{},
@@ -43,11 +41,10 @@ func (s *Source) Load(span Span, budgetBytes int64, isStart func(*Entry) bool) (
 	if l.count == 0 {
 		return nil, fmt.Errorf("%s has %w", s.Name, errNoRecords)
 	}
+
+	l.result.copySourceDetails(p)
 	return l.finish(), nil
 }
-
-// notFound stands for the index of a record that loading hasn't reached.
-const notFound = -1
 
 // A loader builds the result of Source.Load. The history drops its oldest records when it is full,
 // so the loader stops half a budget after the start record. That leaves the start near the middle.
@@ -59,20 +56,18 @@ type loader struct {
 	history *history.History
 	result  *Loaded
 
-	count int // the number of records appended, and so the index of the next one
+	count     int // the number of records appended, and so the index of the next one
+	lastKnown lastKnownTracker
 
-	start     int   // the index of the first record that satisfies isStart, or notFound
-	stopBytes int64 // once the start is found, loading stops when history.Added exceeds this
-
-	// A controller forgets the cluster when it resigns, so the last records may show an empty one.
-	resigned  bool // the recorded process wasn't the controller at the end of its latest event
-	lastKnown int  // the index of the latest record at which the cluster is known, or notFound
+	foundStart bool  // a record has satisfied isStart, and the next two fields are set
+	startIndex int   // the index of that record
+	stopBytes  int64 // loading stops once more bytes than this have been added to the history
 }
 
 // visit adds e to the history if it is in the span and there is room for it.
 func (l *loader) visit(e *Entry) error {
 	if isRecordingWarning(e) {
-		l.addWarning(e)
+		l.result.addWarning(lineOf(e))
 		if l.count == 0 {
 			return nil // Don't let a warning be the history's first record.
 		}
@@ -81,53 +76,31 @@ func (l *loader) visit(e *Entry) error {
 		return nil
 	}
 
-	foundStart := l.start != notFound
-	if foundStart && l.history.Added() > l.stopBytes {
+	addedBytes := l.history.Added()
+	if l.foundStart && addedBytes > l.stopBytes {
 		l.result.Frame.Notices.Add(e.At, model.Warn, endDoesNotFit)
 		return errStopPlayback
 	}
-	if !foundStart && l.isStart(e) {
-		l.start = l.count
-		l.stopBytes = l.history.Added() + l.budgetBytes/2
+	if !l.foundStart && l.isStart(e) {
+		l.foundStart = true
+		l.startIndex = l.count
+		l.stopBytes = addedBytes + l.budgetBytes/2
 	}
 
 	l.addRecord(e.Record)
 	return nil
 }
 
-// addWarning adds a warning about damaged or missing data to the notices that the dashboard shows.
-func (l *loader) addWarning(warning *Entry) {
-	text := warning.Step.(*model.Log).Text
-	l.result.Frame.Doubts++
-	l.result.Frame.Notices.Add(warning.At, model.Warn, text)
-	l.result.warningKinds[text] = warning.WarningKind
-}
-
-// addRecord appends r to the history. Some records, including the start, also get a snapshot of the
-// cluster in r.Before.
+// addRecord appends r to the history. The start gets a snapshot of the cluster in r.Before, and so
+// does any record for which the history couldn't derive one, such as the end of an event.
 func (l *loader) addRecord(r history.Record) {
-	needsSnapshot := l.history.NeedsMoment(&r) || l.count == l.start
+	isStart := l.foundStart && l.count == l.startIndex
+	needsSnapshot := isStart || l.history.NeedsMoment(&r)
 	l.player.cluster.annotate(&r, needsSnapshot)
-	l.trackLastKnown(&r)
 
+	l.lastKnown.observe(&r, l.count)
 	l.history.Append(r)
 	l.count++
-}
-
-// trackLastKnown updates l.resigned and l.lastKnown for r, the record that is about to be appended.
-func (l *loader) trackLastKnown(r *history.Record) {
-	_, endsEvent := r.Step.(*model.End)
-	if endsEvent {
-		isController := r.Before.Controller.Self && r.Before.View.Epoch > 0
-		l.resigned = !isController
-	}
-
-	// A note between events counts too, because by then a broker may have been silent for a long time.
-	_, isNote := r.Input.(*model.Remarked)
-	isNoteBetweenEvents := isNote && r.EventSeq == 0
-	if !l.resigned && (endsEvent || isNoteBetweenEvents) {
-		l.lastKnown = l.count
-	}
 }
 
 // finish ends the history and returns the result.
@@ -137,26 +110,17 @@ func (l *loader) finish() *Loaded {
 
 	result := l.result
 	result.Frame.History = l.history.Snapshot()
-	result.Frame.Settings = p.settings
-	result.Frame.Summary = p.summary
-	result.Remark = p.operatorNote
-	result.bundleSettings = p.bundleSettings
-	result.bundleAnswers = p.bundleAnswers
 
-	// Warn if the history has dropped its oldest records, unless the source gave the same warning.
 	firstKept := result.Frame.History.First
-	if _, warned := result.warningKinds[BeginningDoesNotFit]; firstKept > 0 && !warned {
+	droppedOldest := firstKept > 0
+	if droppedOldest && !result.hasWarning(BeginningDoesNotFit) {
 		result.Frame.Notices.Add(p.now, model.Warn, BeginningDoesNotFit)
 	}
 
-	result.Last = l.count - 1
-	if l.resigned && l.lastKnown >= firstKept {
-		result.Last = l.lastKnown
-	}
-
-	result.Start = l.start
-	if l.start == notFound {
-		result.Start = result.Last
+	result.Last = l.lastKnown.indexWithin(firstKept, l.count-1)
+	result.Start = result.Last
+	if l.foundStart {
+		result.Start = l.startIndex
 	}
 	return result
 }

@@ -1,9 +1,13 @@
 package replay
 
 import (
+	"cmp"
+
 	"kstate/internal/cluster/state"
 	"kstate/internal/config"
+	"kstate/internal/debug/timeline"
 	"kstate/internal/zk/znodes"
+	"kstate/model"
 	"kstate/model/frame"
 )
 
@@ -23,13 +27,27 @@ type Loaded struct {
 	// Remark is a note for the operator that doesn't involve missing data. It may be empty.
 	Remark string
 
-	// warningKinds maps the text of each warning about the recording to the kind of problem, such as
-	// "damaged" or "missing".
+	// warningKinds maps the text of each of the source's warnings to the kind of problem, such as
+	// dataDamaged. The notices in Frame have only the text.
 	warningKinds map[string]string
 
 	// These are set only if the source is a bundle, a zip file of a cluster's state and history.
 	bundleSettings *config.Broker      // the broker settings that its creator supplied
 	bundleAnswers  state.BrokerAnswers // the brokers' responses when it was created
+}
+
+// copySourceDetails copies what the source has given p besides its records.
+func (l *Loaded) copySourceDetails(p *Player) {
+	l.Frame.Settings = p.settings
+	l.Frame.Summary = p.summary
+	l.Remark = p.operatorNote
+	l.bundleSettings = p.bundleSettings
+	l.bundleAnswers = p.bundleAnswers
+}
+
+// lastKnownFrame returns the frame for the last record at which the cluster's state is known.
+func (l *Loaded) lastKnownFrame() *frame.Frame {
+	return timeline.FrameAt(&l.Frame, l.Frame.History, l.Last)
 }
 
 // Snapshot returns the cluster as of frame f of this history, with the given znodes. Its broker
@@ -54,3 +72,32 @@ func (l *Loaded) Snapshot(f *frame.Frame, tree *znodes.Tree, userSettings *confi
 // Answers returns the broker responses that a bundle holds, or the zero value for any other source.
 // They apply to the end of the history.
 func (l *Loaded) Answers() state.BrokerAnswers { return l.bundleAnswers }
+
+// addWarning adds a notice for the source's warning about damaged or missing data.
+func (l *Loaded) addWarning(warning *Line) {
+	l.Frame.Doubts++
+	l.Frame.Notices.Add(warning.At, model.Warn, warning.What)
+	l.warningKinds[warning.What] = warning.Doubt
+}
+
+// hasWarning reports whether the source gave a warning with the given text.
+func (l *Loaded) hasWarning(text string) bool {
+	_, found := l.warningKinds[text]
+	return found
+}
+
+// warningKind returns the kind of problem that a notice warns about. Any notice that isn't from the
+// source is about records that didn't fit in memory.
+func (l *Loaded) warningKind(notice frame.Notice) string {
+	return cmp.Or(l.warningKinds[notice.Text], dataMissing)
+}
+
+// rewordNotices replaces the text of the notices that have oldText, and keeps their kind.
+func (l *Loaded) rewordNotices(oldText, newText string) {
+	for i := range l.Frame.Notices {
+		if notice := &l.Frame.Notices[i]; notice.Text == oldText {
+			notice.Text = newText
+			l.warningKinds[newText] = l.warningKinds[oldText]
+		}
+	}
+}
