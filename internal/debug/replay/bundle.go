@@ -27,6 +27,8 @@ const (
 	firstBundleFormat    = 1
 	settingsBundleFormat = 2 // adds broker_settings, and has a tree file of format 2
 	answersBundleFormat  = 3 // adds the brokers' responses, in a tree file of format 3
+
+	newestBundleFormat = answersBundleFormat
 )
 
 // bundleOrigin is shown to the user as the origin of the broker settings that a bundle supplies.
@@ -40,12 +42,12 @@ type Versions struct {
 	Made     int64                `json:"made"`                      // Unix milliseconds
 	Protocol string               `json:"inter_broker_protocol"`     // as far as the znodes show it
 	Settings []model.SettingValue `json:"settings"`                  // settings that the znodes don't show
-	Masked   []string             `json:"masked"`                    // what to mask, if anything: "hosts", "topics"
+	Masked   []string             `json:"masked"`                    // the kinds of names that get aliases: "hosts", "topics"
 	Given    *config.Saved        `json:"broker_settings,omitempty"` // settings that the operator supplied
 }
 
-// setFrom sets the format, protocol and settings in v from snap.
-func (v *Versions) setFrom(snap *state.Snapshot) {
+// completedFrom returns a copy of v with the format, protocol and settings that snap calls for.
+func (v Versions) completedFrom(snap *state.Snapshot) Versions {
 	cfg := snap.Config
 	v.Protocol = cfg.ProtocolName()
 	v.Given = cfg.Settings.Saved()
@@ -62,22 +64,22 @@ func (v *Versions) setFrom(snap *state.Snapshot) {
 	default:
 		v.Format = firstBundleFormat
 	}
+	return v
 }
 
-// A bundleLine is one line of a bundle's history file. It holds a record of something that happened,
-// the znodes that have changed since the previous line, or both. The first line with znodes holds
-// all of them.
+// suppliedSettings returns the broker settings that the operator supplied, or nil if there are none.
+func (v Versions) suppliedSettings() (*config.Broker, error) { return v.Given.Broker(bundleOrigin) }
+
+// A bundleLine is one line of a bundle's history file. It holds an entry of the history, the znodes
+// that have changed since the previous line, or both. The first line with znodes holds all of them.
 type bundleLine struct {
-	Line                 // the record; see hasRecord
-	Paths  []string      `json:"paths,omitempty"` // if the record is a write, the znodes that it changed
+	Line                 // the entry; see hasEntry
+	Paths  []string      `json:"paths,omitempty"` // if the entry is a write, the znodes that it changed
 	Znodes []bundleZnode `json:"znodes,omitempty"`
 }
 
-// hasRecord reports whether l holds a record. Masking may have removed it.
-func (l *bundleLine) hasRecord() bool { return l.What != "" }
-
-// removeRecord clears the record in l, except for its time.
-func (l *bundleLine) removeRecord() { l.Line = Line{At: l.At} }
+// hasEntry reports whether l holds an entry. Masking may have left only the entry's time.
+func (l *bundleLine) hasEntry() bool { return l.What != "" }
 
 // A bundleZnode is a znode in a bundle's history file.
 type bundleZnode struct {

@@ -20,7 +20,7 @@ type masker struct {
 	listeners aliases
 	topics    aliases
 
-	// The bundle's snapshot before and after masking, or nil until Bundle.Write has masked it. These
+	// The bundle's snapshot before and after masking, or nil until reuseMaskedZnodes is called. These
 	// serve as a cache: most of the snapshot's znodes appear in the history too, and masking their
 	// data again would take much longer than looking it up.
 	originalTree, maskedTree *znodes.Tree

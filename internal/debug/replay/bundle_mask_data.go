@@ -52,7 +52,7 @@ func (m *masker) maskConfigZnode(path string, data []byte) []byte {
 			return true
 		}
 		keyNamesListener := strings.HasPrefix(key, "listener.name.")
-		return m.masksNames() && (keyNamesListener || !namelessValue.MatchString(value))
+		return m.masksNames() && (keyNamesListener || !safeSettingValue.MatchString(value))
 	})
 	return znode.EncodeConfig(settings)
 }
