@@ -2,7 +2,6 @@ package replay
 
 import (
 	"fmt"
-	"strings"
 
 	"kstate/internal/config"
 	"kstate/internal/debug/debugger"
@@ -29,13 +28,14 @@ type journalController struct {
 	recordNumber uint64 // of the journal record that is being played
 
 	// The controller's reconstructed state.
-	leadershipTree                               // provides tree, the znodes that the controller has read or written
-	memory               *controllerMemory       // its in-memory state
-	external             *debugger.ExternalState // its watches, timers and broker connections
-	queue                eventQueue
-	settings             []model.SettingValue
-	hasReadCluster       bool // it has finished an event while active, so the tree is worth showing
-	pausedBeforeNextStep bool // the operator paused it in the debugger before its next step
+	memory         *controllerMemory       // its in-memory state
+	znodes         leadershipTree          // the znodes that it has read or written
+	external       *debugger.ExternalState // its watches, timers and broker connections
+	queue          eventQueue
+	settings       []model.SettingValue // its current settings
+	hasReadCluster bool                 // it has finished an event while active, so its znodes are worth showing
+
+	pausedBeforeNextStep bool // the operator had paused it in the debugger; see journal_commands.go
 
 	// Steps whose outcome is in a later record, by their record numbers.
 	awaitingResult   map[uint64]awaitedStep
@@ -46,9 +46,9 @@ type journalController struct {
 // the same journal. The caller must close the controller.
 func newJournalController(p *Player, in *journal.Reader, open journalOpener) *journalController {
 	c := &journalController{
-		player:         p,
-		leadershipTree: leadershipTree{tree: znodes.New()},
-		queue:          eventQueue{open: open},
+		player: p,
+		znodes: leadershipTree{tree: znodes.New()},
+		queue:  eventQueue{open: open},
 	}
 	c.rerun = newEngineRerun(in, c.playInputOrStep)
 	c.resetProcessState()
@@ -102,49 +102,48 @@ func (c *journalController) playOnEngine(rec *journal.Record) (reproduced int) {
 	}
 
 	reproduced = c.rerun.feed(rec)
-	if !c.rerun.inSync {
-		c.switchToMemory(rec)
+	if c.rerun.inSync() {
+		return reproduced
+	}
+
+	// c.memory takes over. The history can't derive that state from the engine's.
+	c.memory.requestSnapshot()
+	if rec.Kind != journal.Gap { // A gap gets a warning of its own.
+		c.player.operatorNote = describeRerunDivergence(c.rerun.divergence.Why)
 	}
 	return reproduced
 }
 
-// switchToMemory makes c.memory take over from the engine, which has diverged from the journal at rec.
-func (c *journalController) switchToMemory(rec *journal.Record) {
-	// The state in c.memory can't be derived from the engine's, so the history must store it in full
-	// with the next record. It does so whenever the state's digest is not the expected one.
-	c.memory.expectedDigest = 0
-
-	if rec.Kind == journal.Gap {
-		return // A gap gets a warning of its own.
-	}
-	// L is the dashboard's key for starting a simulation from the moment that is shown.
-	c.player.operatorNote = fmt.Sprintf("%v; all records are shown, but from there L starts a new controller",
-		c.rerun.failure.Why)
+// describeRerunDivergence tells the operator that the engine has diverged. L is the dashboard's key
+// for starting a simulation from the moment that is shown.
+func describeRerunDivergence(why error) string {
+	return fmt.Sprintf("%v; all records are shown, but from there L starts a new controller", why)
 }
 
 // startProcess handles the start of a controller process. Its settings are known only if an engine runs.
 func (c *journalController) startProcess() {
 	c.resetProcessState()
-	if !c.rerun.inSync {
+	if !c.rerun.inSync() {
 		return
 	}
 
-	engine := c.rerun.replay.Engine
+	engine := c.rerun.engine()
 	engine.TraceCallStacks()
+	c.memory.dropsLeftoverState = engine.Config().Fix.GhostStates
+
+	// Later inputs may change c.settings, but the player keeps the initial ones.
 	c.settings = config.ChangeableSettings(engine.Config())
 	c.player.settings = c.settings
-	c.memory.dropsLeftoverState = engine.Config().Fix.GhostStates
 }
 
-// playSteps plays the steps of rec that the engine hasn't reproduced. A record holds one step, or a
-// run of state transitions.
+// playSteps plays the steps of rec that the engine hasn't reproduced. A record holds one step, which
+// may come with its result, or a run of state transitions.
 func (c *journalController) playSteps(rec *journal.Record, reproduced int) {
-	stepCount := rec.Moves
-	for i := reproduced; i < stepCount; i++ {
+	for i := reproduced; i < rec.Moves; i++ {
 		c.playInputOrStep(c.decodeStep(rec, i))
 	}
 
-	if includesResult := rec.Settled; includesResult {
+	if rec.Settled {
 		c.applyResult(rec.N, rec.Result)
 	}
 }
@@ -154,20 +153,4 @@ func (c *journalController) reportGap(gap *journal.Record) {
 	c.player.Warn(dataMissing, gap.Text)
 	c.hasReadCluster = false
 	c.memory.completeSinceElection = false
-}
-
-// applyCommand applies the effect of a debugger command that the operator gave during the recording.
-// A journal stores a command only as text, which begins with the name of its type in package command.
-func (c *journalController) applyCommand(text string) {
-	switch {
-	case strings.HasPrefix(text, "ResetLab"): // The simulated cluster was restarted from scratch.
-		c.tree = znodes.New()
-	case strings.HasPrefix(text, "StepBy"), strings.HasPrefix(text, "Continue"):
-		// These commands end a pause if a step was pending. Without an engine, assume that one was.
-		c.pausedBeforeNextStep = true
-		if c.rerun.inSync {
-			pendingStep := c.rerun.replay.Engine.At()
-			c.pausedBeforeNextStep = pendingStep != nil
-		}
-	}
 }

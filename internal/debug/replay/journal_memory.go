@@ -4,18 +4,20 @@ import (
 	"cmp"
 
 	"kstate/model"
-	"kstate/model/znode"
+	"kstate/model/history"
 )
 
 // A controllerMemory reconstructs a recorded controller's in-memory state from the controller's
 // inputs (such as broker responses), its steps (such as state transitions) and their results. It makes
 // no decisions of its own, so it works with journals from any kstate release.
 //
-// This file applies inputs and steps. The results of ZooKeeper calls are applied in
-// journal_znodes.go, and journal_unrecorded.go and journal_omitted_fields.go infer what a journal
-// leaves out.
+// This file applies inputs and steps. See also journal_election.go for changes of the controller,
+// journal_znodes.go for the results of ZooKeeper calls, and journal_unrecorded.go and
+// journal_omitted_fields.go for what a journal leaves out.
 type controllerMemory struct {
-	*partialCluster // the brokers, the topics, and who the controller is
+	// The brokers, the topics and who the controller is. This part applies the state transitions, and
+	// has the methods and fields of a model.Cluster, such as PutBroker and Epoch.
+	*partialCluster
 
 	// dropsLeftoverState is set if the controller, unlike Kafka's, discards the leftover state of a deleted
 	// topic when its name is reused. See engine.Fixes.GhostStates.
@@ -36,11 +38,6 @@ type controllerMemory struct {
 	queuedShutdowns []*model.ControlledShutdown
 }
 
-// unknownEpoch stands for a controller epoch that the recording doesn't show.
-const unknownEpoch = -1
-
-var noController = model.ControllerStatus{Status: model.ControllerAbsent, ID: model.NoBroker, Epoch: unknownEpoch}
-
 func newControllerMemory() *controllerMemory {
 	return &controllerMemory{partialCluster: newPartialCluster()}
 }
@@ -56,93 +53,56 @@ func (m *controllerMemory) eventSeq() uint64 {
 	return m.event.Seq
 }
 
-// apply forwards e to p and applies it to the in-memory state. It returns false if e is past the end
-// of the requested time range.
-func (m *controllerMemory) apply(p *Player, e Entry) bool {
+// requestSnapshot makes the history store the state in full with the next record. It does so whenever
+// the state's digest is not the expected one.
+func (m *controllerMemory) requestSnapshot() { m.expectedDigest = 0 }
+
+// prepareFor brings the state up to date with what r reveals about the time before it.
+func (m *controllerMemory) prepareFor(r *history.Record) {
 	// A new controller's state machines have started by the time it opens a batch of requests.
-	if _, opensBatch := e.Step.(*model.OpenBatch); opensBatch && m.needsInitialStates {
+	if _, opensBatch := r.Step.(*model.OpenBatch); opensBatch && m.needsInitialStates {
 		m.setInitialStates()
 		m.needsInitialStates = false
 	}
 
-	// A journal lacks an event's number when the event begins, so the number was guessed. The guess
-	// is too low if events were dropped.
-	guessedWrong := m.event != nil && e.EventSeq != 0 && m.event.Seq != e.EventSeq
-	if guessedWrong {
-		m.event.Seq = e.EventSeq
+	// An event's first record lacks its sequence number, so restoreOmittedFields had to guess it.
+	if m.event != nil && r.EventSeq != 0 && m.event.Seq != r.EventSeq {
+		m.event.Seq = r.EventSeq
 	}
-
-	inRange := m.playEntry(p, e) // forwards e, and applies it if it is a state transition
-	if inRange {
-		m.applyNonTransition(&e)
-	}
-	return inRange
 }
 
-// applyNonTransition applies an input, or a step other than a partition's or replica's state transition.
-func (m *controllerMemory) applyNonTransition(e *Entry) {
-	stepOrInput := cmp.Or[any](e.Step, e.Input)
-	switch item := stepOrInput.(type) {
+// applyInput applies something that reached the controller.
+func (m *controllerMemory) applyInput(input model.Input) {
+	switch input := input.(type) {
 	case *model.Started: // The process has started.
 		m.controller = noController
 	case *model.Asked: // A broker or client has sent a request.
-		if request, ok := item.Request.(*model.ControlledShutdown); ok {
+		if request, ok := input.Request.(*model.ControlledShutdown); ok {
 			m.queuedShutdowns = append(m.queuedShutdowns, request)
 		}
 	case *model.Responded:
-		m.applyResponse(item)
+		m.applyResponse(input)
+	case *model.ZnodeSeen:
+		m.applyObservedZnode(input)
+	}
+}
+
+// applyStep applies a step of the event with the given sequence number. It ignores state transitions,
+// which partialCluster.playEntry applies.
+func (m *controllerMemory) applyStep(step model.Step, eventSeq uint64) {
+	switch step := step.(type) {
 	case *model.Begin:
-		m.event = &item.Event
-		m.beginEvent(item.Event.Event)
+		m.event = &step.Event
+		m.beginEvent(m.event.Event)
 	case *model.End:
 		m.event = nil
-		m.lastEventSeq = e.EventSeq
-	case *model.ZnodeSeen:
-		m.applyObservedZnode(item)
+		m.lastEventSeq = eventSeq
 	case *model.Mark:
-		m.updateDeletionSets(item)
+		m.updateDeletionSets(step)
 	case *model.Link:
-		m.addOrRemoveBroker(item)
+		m.addOrRemoveBroker(step)
 	case *model.Watch:
-		// Only the active controller watches the list of brokers.
-		if item.Child && item.Path == znode.BrokerIDsPath {
-			m.setActive(item.On)
-		}
-	}
-}
-
-// setActive resets the in-memory state when the controller is elected (true) or resigns (false).
-func (m *controllerMemory) setActive(active bool) {
-	m.Reset()
-	m.brokersKnown = true
-	m.completeSinceElection = active
-	m.needsInitialStates = active
-
-	if active {
-		m.becomeController()
-	} else if m.controller.Self {
-		m.setController(model.NoBroker)
-	}
-}
-
-// becomeController records that the latest attempt to become the controller has succeeded.
-func (m *controllerMemory) becomeController() {
-	m.controller = m.candidate
-	m.Epoch = m.candidate.Epoch
-	m.EpochZkVersion = m.candidateEpochVersion
-}
-
-// setController records that broker id is registered as the controller, or that there is no
-// controller if id is model.NoBroker.
-func (m *controllerMemory) setController(id int32) {
-	if m.controller.Self && id == m.controller.ID {
-		return // The recorded controller has seen its own registration, and already knows its epoch.
-	}
-
-	if id == model.NoBroker {
-		m.controller = noController
-	} else {
-		m.controller = model.ControllerStatus{Status: model.ControllerActive, ID: id, Epoch: unknownEpoch}
+		m.inferElectionOrResignation(step)
 	}
 }
 

@@ -14,84 +14,99 @@ import (
 // controller's state, as reconstructed from the earlier records.
 
 // restoreRequest puts the request back into rec's input, if that is a broker's response. A journal
-// stores only the kind of the request there, and in rec.Of the number of the record that sent it.
+// stores only the kind of the request there, and the number of the record that sent it.
 func (c *journalController) restoreRequest(rec *journal.Record) {
 	response, isResponse := rec.Input.(*model.Responded)
 	if !isResponse {
 		return
 	}
 
-	if request := c.awaitingResponse[rec.Of]; request != nil {
+	sendRecordNumber := rec.Of
+	if request := c.awaitingResponse[sendRecordNumber]; request != nil {
 		response.Request = request
-		delete(c.awaitingResponse, rec.Of)
+		delete(c.awaitingResponse, sendRecordNumber)
 	}
 }
 
-// decodeStep returns the i'th step of rec, with its omitted fields restored.
-func (c *journalController) decodeStep(rec *journal.Record, i int) history.Record {
-	r := history.Record{
-		At:             rec.At,
-		EventSeq:       rec.Event,
-		AdminRequestID: rec.AdminRequestID,
-		Inferred:       rec.Inferred,
-		Step:           rec.StepAt(i),
+// decodeStep converts the i'th step of a journal record to a record of the history, and restores the
+// step's omitted fields.
+func (c *journalController) decodeStep(stored *journal.Record, i int) history.Record {
+	decoded := history.Record{
+		At:             stored.At,
+		EventSeq:       stored.Event,
+		AdminRequestID: stored.AdminRequestID,
+		Inferred:       stored.Inferred,
+		Step:           stored.StepAt(i),
 	}
-	if isAdminRequest(&r) {
+	if isAdminRequest(&decoded) {
 		// An admin request has no event of its own, so list it under the current one, if any.
-		r.EventSeq = c.memory.eventSeq()
+		decoded.EventSeq = c.memory.eventSeq()
 	}
 
-	c.memory.restoreOmittedFields(r.Step)
-	return r
+	c.memory.restoreOmittedFields(decoded.Step)
+	return decoded
 }
 
+// restoreOmittedFields fills in the fields of step that a journal doesn't store. Only three state
+// transitions have such a field: a partition gets its assignment when it is created, and its leader and
+// ISR may change when it goes online or one of its replicas goes offline.
 func (m *controllerMemory) restoreOmittedFields(step model.Step) {
-	switch s := step.(type) {
+	switch step := step.(type) {
 	case *model.Begin:
-		// A journal has the event's number only with the next step, so guess it for now.
-		s.Event.Seq = cmp.Or(s.Event.Seq, m.lastEventSeq+1)
+		// Guess the event's number, which is too low if events were dropped. The next step has the
+		// real one, and prepareFor then corrects the guess.
+		step.Event.Seq = cmp.Or(step.Event.Seq, m.lastEventSeq+1)
 	case *model.End:
 		if m.event != nil {
-			s.Event.EnqueuedAt = m.event.EnqueuedAt
-			s.Event.Cause = m.event.Cause
+			step.Event.EnqueuedAt = m.event.EnqueuedAt
+			step.Event.Cause = m.event.Cause
 		}
 	case *model.MovePartition:
-		switch s.To {
+		switch step.To {
 		case model.NewPartition:
-			if p := m.Partition(s.TopicPartition); p != nil {
-				s.Assignment = p.Assignment
+			if p := m.Partition(step.TopicPartition); p != nil {
+				step.Assignment = p.Assignment
 			}
 		case model.OnlinePartition:
-			s.Leadership = m.Leadership(s.TopicPartition)
+			step.Leadership = m.Leadership(step.TopicPartition)
 		}
 	case *model.MoveReplica:
-		if s.To == model.OfflineReplica {
-			s.Leadership = m.Leadership(s.TopicPartition)
+		if step.To == model.OfflineReplica {
+			step.Leadership = m.Leadership(step.TopicPartition)
 		}
 	case *model.Mark:
-		becomesIneligible := s.On && s.Set == model.IneligibleForDeletion
+		becomesIneligible := step.On && step.Set == model.IneligibleForDeletion
 		if becomesIneligible {
-			s.Why = m.whyIneligible(s)
+			step.Why = m.inferIneligibleReason(step.Topic, step.Reason)
 		}
 	}
 }
 
-// whyIneligible returns the reason why mark makes a topic ineligible for deletion. It has to infer
-// the value because journals store the reason only as text.
-func (m *controllerMemory) whyIneligible(mark *model.Mark) model.IneligibleReason {
-	isFailover := m.event != nil && m.event.Event.State() == model.StateControllerChange
+// inferIneligibleReason returns why a topic has become ineligible for deletion. A journal stores only
+// the controller's text for the reason, which doesn't always name it.
+func (m *controllerMemory) inferIneligibleReason(topic, reasonText string) model.IneligibleReason {
 	switch {
-	case strings.Contains(mark.Reason, "reassignment"):
+	case strings.Contains(reasonText, "reassignment"):
 		return model.ReassignmentInProgress
-	case mark.Reason == "offline replicas":
+	case reasonText == "offline replicas":
 		return model.OfflineReplicas
-	case !isFailover:
+	case m.isInFailover():
+		return m.ineligibleReasonAtFailover(topic)
+	default:
 		return model.ReplicaDeletionFailed
 	}
+}
 
-	// A new controller marks the topics that have an offline replica or a reassignment.
+// isInFailover reports whether the current event is one that can elect the controller.
+func (m *controllerMemory) isInFailover() bool {
+	return m.event != nil && m.event.Event.State() == model.StateControllerChange
+}
+
+// ineligibleReasonAtFailover returns why a new controller has marked a topic as ineligible for
+// deletion. It marks only the topics that have an offline replica or a reassignment.
+func (m *controllerMemory) ineligibleReasonAtFailover(topic string) model.IneligibleReason {
 	isDown := func(id int32) bool { return !m.IsLive(id) }
-	for _, p := range m.Topic(mark.Topic).Partitions() {
+	for _, p := range m.Topic(topic).Partitions() {
 		if slices.ContainsFunc(p.Assignment.Replicas, isDown) {
 			return model.OfflineReplicas
 		}

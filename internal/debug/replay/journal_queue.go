@@ -29,22 +29,19 @@ type upcomingEvent struct {
 }
 
 // contentsBefore returns the first few events and the total length of the queue just before the record with
-// the given number, whose time is now, in Unix milliseconds. It excludes events enqueued in that same
-// millisecond, because they may have arrived after the record.
-func (q *eventQueue) contentsBefore(recordNumber uint64, now int64) (first []model.QueuedEvent, length int) {
+// the given number and time, in Unix milliseconds. It excludes events enqueued in that same millisecond,
+// because they may have arrived after the record.
+func (q *eventQueue) contentsBefore(recordNumber uint64, at int64) (first []model.QueuedEvent, length int) {
 	// Forget the events that have already begun.
 	for len(q.upcoming) > 0 && q.upcoming[0].beginRecord < recordNumber {
 		q.upcoming = q.upcoming[1:]
 	}
 
-	for !q.atEnd && !q.hasAllEnqueuedBefore(now) {
+	for !q.atEnd && !q.hasAllEnqueuedBefore(at) {
 		q.readAhead(recordNumber)
 	}
-	if q.upcoming == nil { // The reader has found no event at all.
-		return nil, 0
-	}
 
-	length = sort.Search(len(q.upcoming), func(i int) bool { return q.upcoming[i].EnqueuedAt >= now })
+	length = sort.Search(len(q.upcoming), func(i int) bool { return q.upcoming[i].EnqueuedAt >= at })
 
 	// An event that begins with this very record must have been in the queue, however new it is.
 	if len(q.upcoming) > 0 && q.upcoming[0].beginRecord == recordNumber {
@@ -59,13 +56,17 @@ func (q *eventQueue) contentsBefore(recordNumber uint64, now int64) (first []mod
 }
 
 // hasAllEnqueuedBefore reports whether the reader has gone far enough to know the queue at the given time.
-func (q *eventQueue) hasAllEnqueuedBefore(now int64) bool {
-	// The newest event has no sequence number yet (see readAhead), so it must not be the only one.
+func (q *eventQueue) hasAllEnqueuedBefore(at int64) bool {
+	// An event's sequence number is only in the records after its beginning. The first event may be
+	// listed whatever its time, so read on to the second, by which point its number is known.
 	if len(q.upcoming) < 2 {
 		return false
 	}
-	return q.upcoming[len(q.upcoming)-1].EnqueuedAt >= now
+	return q.newest().EnqueuedAt >= at
 }
+
+// newest returns the last of the upcoming events, of which there must be at least one.
+func (q *eventQueue) newest() *upcomingEvent { return &q.upcoming[len(q.upcoming)-1] }
 
 // readAhead reads one more record, and skips it if its number is below firstWanted. It treats an
 // error as the end of the journal, because the main reader will report the same error.
@@ -79,17 +80,27 @@ func (q *eventQueue) readAhead(firstWanted uint64) {
 		return
 	}
 
-	// An event's Begin record lacks its sequence number. The records that follow have it in rec.Event.
-	if last := len(q.upcoming) - 1; last >= 0 && q.upcoming[last].Seq == 0 {
-		q.upcoming[last].Seq = rec.Event
+	// The record that began the newest event lacked its sequence number, but the following ones have it.
+	if len(q.upcoming) > 0 && q.newest().Seq == 0 {
+		q.newest().Seq = rec.Event
+	}
+	if event, ok := eventBegunBy(rec); ok {
+		q.upcoming = append(q.upcoming, upcomingEvent{QueuedEvent: event, beginRecord: rec.N})
+	}
+}
+
+// eventBegunBy returns the event whose processing begins with rec, if any.
+func eventBegunBy(rec *journal.Record) (event model.QueuedEvent, ok bool) {
+	// A record names the type of its step. Checking that first avoids decoding every step.
+	if rec.Step != "Begin" {
+		return model.QueuedEvent{}, false
 	}
 
-	if rec.Step != "Begin" { // Checking the name avoids decoding every step.
-		return
+	begin, ok := rec.StepAt(0).(*model.Begin) // Only a run of transitions has further steps.
+	if !ok {
+		return model.QueuedEvent{}, false
 	}
-	if begin, ok := rec.StepAt(0).(*model.Begin); ok {
-		q.upcoming = append(q.upcoming, upcomingEvent{QueuedEvent: begin.Event, beginRecord: rec.N})
-	}
+	return begin.Event, true
 }
 
 func (q *eventQueue) nextRecord() (*journal.Record, error) {

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 
+	"kstate/engine"
 	"kstate/internal/debug/debugger"
 	"kstate/internal/debug/journal"
 	"kstate/model/history"
@@ -16,22 +17,32 @@ import (
 // It stays in sync until a step differs or records are missing. After that, it gets no records until
 // the next process starts.
 type engineRerun struct {
-	replay     *debugger.Replay // runs the engine; nil if the journal can't be rerun
+	replay     *debugger.Replay // runs the engine; nil in state rerunImpossible
 	reproduced int              // how many inputs and steps the engine has reproduced so far
 
-	inSync  bool
-	failure *debugger.NoCheckpoint // why the engine fell out of sync; nil if it hasn't
+	state      rerunState
+	divergence *debugger.NoCheckpoint // why the engine is out of sync, in state rerunDiverged; otherwise nil
 }
+
+// A rerunState says whether the engine of an engineRerun has the recorded controller's state.
+type rerunState int
+
+const (
+	rerunImpossible rerunState = iota // the journal lacks its beginning, or kstate only observed the controller
+	rerunNotStarted                   // no controller process has started yet
+	rerunInSync
+	rerunDiverged
+)
 
 // newEngineRerun prepares to rerun the records of in. The rerun calls play for each input, and for
 // each step that matches the recording, just before the engine processes it.
 func newEngineRerun(in *journal.Reader, play func(history.Record)) *engineRerun {
 	replay, err := debugger.NewReplay(in)
 	if err != nil {
-		return &engineRerun{} // The journal can still be played without an engine.
+		return &engineRerun{state: rerunImpossible} // The journal can still be played without an engine.
 	}
 
-	r := &engineRerun{replay: replay}
+	r := &engineRerun{replay: replay, state: rerunNotStarted}
 	replay.Before = func(inputOrStep history.Record) {
 		r.reproduced++
 		play(inputOrStep)
@@ -39,25 +50,27 @@ func newEngineRerun(in *journal.Reader, play func(history.Record)) *engineRerun 
 	return r
 }
 
-// isPossible reports whether the journal can be rerun at all. It must have its beginning, and must
-// have been recorded by kstate's own controller.
-func (r *engineRerun) isPossible() bool { return r.replay != nil }
+func (r *engineRerun) isPossible() bool { return r.state != rerunImpossible }
+func (r *engineRerun) inSync() bool     { return r.state == rerunInSync }
+
+// engine returns the engine. It has the recorded controller's state only while the rerun is in sync.
+func (r *engineRerun) engine() *engine.Engine { return r.replay.Engine }
 
 // accepts reports whether rec may be passed to feed.
 func (r *engineRerun) accepts(rec *journal.Record) bool {
 	startsProcess := rec.Kind == journal.Engine
-	return r.isPossible() && (r.inSync || startsProcess)
+	return r.isPossible() && (r.inSync() || startsProcess)
 }
 
 // feed reruns rec, and returns how many of its inputs or steps the engine reproduced.
 func (r *engineRerun) feed(rec *journal.Record) int {
 	before := r.reproduced
 	if err := r.replay.Feed(rec); err != nil {
-		r.inSync = false
-		r.failure = &debugger.NoCheckpoint{Why: rerunErrorAt(rec)}
+		r.state = rerunDiverged
+		r.divergence = &debugger.NoCheckpoint{Why: rerunErrorAt(rec)}
 	} else {
-		r.inSync = true
-		r.failure = nil
+		r.state = rerunInSync
+		r.divergence = nil
 	}
 	return r.reproduced - before
 }

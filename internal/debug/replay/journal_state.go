@@ -6,70 +6,74 @@ import (
 	"kstate/model/history"
 )
 
-// This file reports the state of a journal's controller during playback. The state has two sources:
+// This file reports the state of a journal's controller during playback, by implementing clusterState.
 //
-//   - c.rerun runs the journal's inputs on this release's controller engine. Its state is exact, but
-//     is usable only while it is in sync, that is, while it takes the recorded steps.
-//   - c.memory is the in-memory state as deduced from the recorded steps. It has less detail.
+// While this release's engine takes the recorded steps (c.rerun is in sync), it supplies the exact
+// state. Otherwise, the state is pieced together from what the recorded steps imply: the in-memory state
+// (c.memory) and the event queue (c.queue). The engine never supplies the znodes that the controller
+// has seen (c.znodes), or its broker connections (c.external).
 
-// leadership implements clusterState. It returns tp's state znode as the controller last saw it.
+// leadership returns tp's state znode as the controller last saw it.
 func (c *journalController) leadership(tp model.TopicPartition) *model.LeaderIsrAndControllerEpoch {
-	state := c.leadershipTree.leadership(tp)
+	state := c.znodes.leadership(tp)
 	if state == nil && !c.rerun.isPossible() {
-		// Such a journal may lack the znodes, for example because its beginning is missing.
+		// A journal that can't be rerun may lack the znodes, for example because its beginning is missing.
 		return c.memory.leadership(tp)
 	}
 	return state
 }
 
-// annotate implements clusterState. It sets r.Digest to a checksum of the controller's state. If
-// needsMoment is true, it also sets r.Before to a history.Moment, which is a snapshot of that state.
-func (c *journalController) annotate(r *history.Record, needsMoment bool) {
-	if c.rerun.inSync {
-		c.annotateFromEngine(r, needsMoment)
+// annotate sets r.Digest to a checksum of the controller's state. It sets r.Before to a snapshot of
+// that state if the caller needs one, or if c.memory has changed in a way that r doesn't show.
+func (c *journalController) annotate(r *history.Record, needsSnapshot bool) {
+	if c.rerun.inSync() {
+		r.Digest = c.rerun.engine().Digest()
+		if needsSnapshot {
+			r.Before = c.snapshotOfEngine()
+		}
 	} else {
-		c.annotateFromMemory(r, needsMoment)
+		c.memory.annotate(r, needsSnapshot)
 	}
 
-	if r.Before != nil && c.hasReadCluster {
-		r.Before.Znodes = new(c.tree.Fork())
-	}
-}
-
-func (c *journalController) annotateFromEngine(r *history.Record, needsMoment bool) {
-	engine := c.rerun.replay.Engine
-	r.Digest = engine.Digest()
-	if !needsMoment {
-		return
-	}
-
-	moment := debugger.MomentOf(engine)
-	moment.Brokers = history.BrokerStatuses(moment.View)
-	moment.Channels = c.external.Channels()
-	c.external.Checkpoint(moment, engine) // sets moment.Checkpoint, if one is due
-	r.Before = moment
-}
-
-func (c *journalController) annotateFromMemory(r *history.Record, needsMoment bool) {
-	c.memory.annotate(r, needsMoment)
-
-	// A journal that can't be rerun is shown as a plain trace, without the controller's internals.
-	if r.Before != nil && c.rerun.isPossible() {
-		c.addControllerInternals(r.Before, r.At)
+	if r.Before != nil {
+		c.completeSnapshot(r.Before, r.At)
 	}
 }
 
-// addControllerInternals fills in the parts of moment that the engine would supply if it were in
-// sync. The time is in Unix milliseconds.
-func (c *journalController) addControllerInternals(moment *history.Moment, at int64) {
-	moment.Event = c.memory.event
-	moment.Queue, moment.QueueLen = c.queue.contentsBefore(c.recordNumber, at)
-	moment.Open = &model.OpenRequests{Total: history.NotKept} // The unsent requests are unknown.
-	moment.Channels = c.external.Channels()
-	moment.Settings = c.settings
+// snapshotOfEngine returns the engine's state. Every so often, the snapshot includes a checkpoint,
+// from which the operator can rerun the controller.
+func (c *journalController) snapshotOfEngine() *history.Moment {
+	engine := c.rerun.engine()
+	snapshot := debugger.MomentOf(engine)
+	snapshot.Brokers = history.BrokerStatuses(snapshot.View)
+	snapshot.Channels = c.external.Channels()
+	c.external.Checkpoint(snapshot, engine)
+	return snapshot
+}
 
-	// In place of a checkpoint to rerun the controller from, give the reason why there is none.
-	if c.rerun.failure != nil {
-		moment.Checkpoint = c.rerun.failure
+// completeSnapshot adds the parts that a snapshot of the engine or of c.memory lacks. Its time is in
+// Unix milliseconds.
+func (c *journalController) completeSnapshot(snapshot *history.Moment, at int64) {
+	switch c.rerun.state {
+	case rerunNotStarted:
+		c.addControllerInternals(snapshot, at)
+	case rerunDiverged:
+		c.addControllerInternals(snapshot, at)
+		snapshot.Checkpoint = c.rerun.divergence // tells the operator why there is no checkpoint
+	case rerunInSync, rerunImpossible:
+		// The engine has supplied the internals, or else the journal is shown as a plain trace.
 	}
+
+	if c.hasReadCluster {
+		snapshot.Znodes = new(c.znodes.tree.Fork())
+	}
+}
+
+// addControllerInternals fills in the parts of a snapshot that an engine in sync would supply.
+func (c *journalController) addControllerInternals(snapshot *history.Moment, at int64) {
+	snapshot.Event = c.memory.event
+	snapshot.Queue, snapshot.QueueLen = c.queue.contentsBefore(c.recordNumber, at)
+	snapshot.Open = &model.OpenRequests{Total: history.NotKept} // The unsent requests are unknown.
+	snapshot.Channels = c.external.Channels()
+	snapshot.Settings = c.settings
 }

@@ -47,8 +47,8 @@ func (m *controllerMemory) setInitialStates() {
 // their inputs, except that a session expiry clears the controller's event queue.
 func (m *controllerMemory) beginEvent(e model.Event) {
 	if _, expired := e.(*model.Expire); expired {
-		m.setActive(false)
-		m.setController(model.NoBroker)
+		m.resign()
+		m.learnController(model.NoBroker)
 	}
 
 	switch e.State() {

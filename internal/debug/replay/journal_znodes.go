@@ -48,7 +48,7 @@ func (m *controllerMemory) rememberCandidacy(call *model.Call) {
 func (m *controllerMemory) applyOpResult(op *model.Op, result *model.OpResult) {
 	ref := znode.ParsePath(op.Path)
 	if op.Kind == model.OpGet && ref.Kind == znode.ControllerKind && result.Code == model.CodeNoNode {
-		m.setController(model.NoBroker)
+		m.learnController(model.NoBroker)
 		return
 	}
 
@@ -61,7 +61,7 @@ func (m *controllerMemory) applyOpResult(op *model.Op, result *model.OpResult) {
 	isWrite := op.Kind == model.OpCreate || op.Kind == model.OpSet
 	switch {
 	case op.Kind == model.OpSet && ref.Kind == znode.ControllerEpochKind:
-		m.becomeController()
+		m.acceptCandidacy()
 	case op.Kind == model.OpChildren && ref.Kind == znode.TopicsKind:
 		m.setTopics(result.Children)
 	case op.Kind == model.OpGet:
@@ -107,7 +107,7 @@ func (m *controllerMemory) learnZnode(ref znode.Ref, z *model.Znode, how learned
 	switch ref.Kind {
 	case znode.ControllerKind:
 		if id, present, err := znode.DecodeController(z.Path, z.Data); present && err == nil {
-			m.setController(id)
+			m.learnController(id)
 		}
 	case znode.ControllerEpochKind:
 		m.learnControllerEpoch(z)
@@ -128,7 +128,7 @@ func (m *controllerMemory) learnControllerEpoch(z *model.Znode) {
 	epoch, err := znode.DecodeControllerEpoch(z.Path, z.Data)
 	isRegistered := m.candidate.Self && m.candidate.ID == m.controller.ID
 	if err == nil && isRegistered && epoch == m.candidate.Epoch {
-		m.becomeController()
+		m.acceptCandidacy()
 	}
 }
 
