@@ -42,7 +42,7 @@ type Versions struct {
 	Made     int64                `json:"made"`                      // Unix milliseconds
 	Protocol string               `json:"inter_broker_protocol"`     // as far as the znodes show it
 	Settings []model.SettingValue `json:"settings"`                  // settings that the znodes don't show
-	Masked   []string             `json:"masked"`                    // the kinds of names that get aliases: "hosts", "topics"
+	Masked   []string             `json:"masked"`                    // the names with aliases: "hosts", "topics"
 	Given    *config.Saved        `json:"broker_settings,omitempty"` // settings that the operator supplied
 }
 

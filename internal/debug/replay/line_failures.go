@@ -19,7 +19,7 @@ import (
 type failurePrinter struct {
 	tp          model.TopicPartition
 	namePattern *regexp.Regexp // matches tp's name in a log message
-	print       func(*Line) error
+	yield       func(*Line) error
 	printed     []*printedFailure // the distinct failures since the last flush
 }
 
@@ -33,8 +33,8 @@ type printedFailure struct {
 // maxDistinctFailures is how many distinct failures are counted at a time.
 const maxDistinctFailures = 100
 
-func newFailurePrinter(tp model.TopicPartition, print func(*Line) error) *failurePrinter {
-	return &failurePrinter{tp: tp, namePattern: partitionNamePattern(tp), print: print}
+func newFailurePrinter(tp model.TopicPartition, yield func(*Line) error) *failurePrinter {
+	return &failurePrinter{tp: tp, namePattern: partitionNamePattern(tp), yield: yield}
 }
 
 // partitionNamePattern returns a regexp that matches tp's name, unless it is part of a longer name.
@@ -88,7 +88,7 @@ func (p *failurePrinter) add(e *Entry) error {
 		}
 	}
 	p.printed = append(p.printed, &printedFailure{key: key})
-	return p.print(new(p.lineFor(e, fullText)))
+	return p.yield(new(p.lineFor(e, fullText)))
 }
 
 func (p *failurePrinter) lineFor(e *Entry, description string) Line {
@@ -108,7 +108,7 @@ func (p *failurePrinter) flush() error {
 		}
 		line := &failure.lastRepeat
 		line.What = fmt.Sprintf("repeated %s, last at this time: %s", text.Plural(failure.repeats, "time"), line.What)
-		firstErr = cmp.Or(firstErr, p.print(line))
+		firstErr = cmp.Or(firstErr, p.yield(line))
 	}
 
 	p.printed = nil
