@@ -12,37 +12,32 @@ import (
 // This file cancels whichever reassignments are running, in one topic or in the whole cluster.
 
 // CancelReassignments prepares an operation that cancels the running reassignments of a topic, or of
-// all topics if topic is "".
+// everyTopic.
 func (a *Administrator) CancelReassignments(topic string) (*Operation, error) {
-	return a.prepareReassignment(withThrottle(func(p *Planner, via string) (*Plan, error) {
+	return a.prepareReassignment(withThrottle(func(p *Planner, via changeRoute) (*Plan, error) {
 		return p.CancelReassignments(topic, via)
 	}))
 }
 
-// CancelReassignments plans a request that cancels the running reassignments of a topic, or of all
-// topics if topic is "". The via argument says how the request reaches the controller.
-func (p *Planner) CancelReassignments(topic, via string) (*Plan, error) {
-	d := p.newDraft("cancel all reassignments", topic)
-	var topics []string // nil for all
-	if topic != "" {
-		d.plan.What += " of topic " + topic
-		topics = []string{topic}
-		d.readExistingTopic(topic) // refuses the plan if the topic is missing or invalid
-	}
+// CancelReassignments plans a request that cancels the running reassignments of a topic, or of everyTopic.
+func (p *Planner) CancelReassignments(topic string, via changeRoute) (*Plan, error) {
+	// This draft finds the reassignments. It becomes the plan only if there is none to cancel.
+	d := p.newDraft(cancelAllTitle(topic), topic)
+	d.checkScopeExists(topic)
 	if d.refused() {
 		return d.finish()
 	}
 
-	targets, skipped := d.findCancellations(topics)
+	entries, skipped := d.findCancellations(topic)
 	if d.err != nil {
-		return d.finish()
+		return nil, d.err
 	}
-	if len(targets) == 0 {
+	if len(entries) == 0 {
 		d.planNoCancellations(topic, skipped)
 		return d.finish()
 	}
 
-	plan, err := p.AskReassignment(targets, via)
+	plan, err := p.AskReassignment(entries, via)
 	if err != nil {
 		return nil, err
 	}
@@ -51,16 +46,29 @@ func (p *Planner) CancelReassignments(topic, via string) (*Plan, error) {
 	return plan, nil
 }
 
-// findCancellations returns a request entry for each running reassignment in the given topics, or in all
-// topics if that is nil. It also describes the reassignments that can't be cancelled, with one item per reason:
+func cancelAllTitle(topic string) string {
+	if topic == everyTopic {
+		return "cancel all reassignments"
+	}
+	return "cancel all reassignments of topic " + topic
+}
+
+// findCancellations returns a request entry for each running reassignment of a topic, or of everyTopic.
+// It also describes the reassignments that can't be cancelled, with one item per reason:
 //
 //	orders-0, orders-1, because the topic is being deleted. See: kstate audit
-func (d *draft) findCancellations(topics []string) (targets []model.ReassignmentTarget, skipped []string) {
+func (d *draft) findCancellations(topic string) (entries []model.ReassignmentTarget, skipped []string) {
+	var topics []string // nil for all
+	if topic != everyTopic {
+		topics = []string{topic}
+	}
+
 	// Read the states of the partitions in /admin/reassign_partitions. Before Kafka 2.4, nothing else
 	// shows whether they are moving.
 	requested := d.requestedMoves()
 	isRequested := func(tp model.TopicPartition) bool { return requested[tp] != nil }
-	v := d.survey(topics, isRequested).View
+	survey := d.surveyZnodes(topics, isRequested)
+	v := survey.cluster.View()
 
 	var beingDeleted, notStarted []model.TopicPartition
 	for t := range v.Topics() {
@@ -71,27 +79,27 @@ func (d *draft) findCancellations(topics []string) (targets []model.Reassignment
 			case isRunning && v.IsQueued(t.Name): // queued for deletion
 				beingDeleted = append(beingDeleted, tp)
 			case isRunning:
-				targets = append(targets, model.ReassignmentTarget{TopicPartition: tp, Cancel: true})
+				entries = append(entries, model.ReassignmentTarget{TopicPartition: tp, Cancel: true})
 			case isRequested(tp) && !slices.Equal(requested[tp], v.Assignment(tp).Replicas):
 				notStarted = append(notStarted, tp)
 			}
 		}
 	}
 
-	if len(beingDeleted) > 0 {
-		skipped = append(skipped, fmt.Sprintf("%s, because the topic is being deleted. See: kstate audit",
-			text.FirstOf(beingDeleted, maxListed, ", ")))
+	return entries, slices.Concat(
+		describeUncancelled(beingDeleted, "the topic is being deleted. See: kstate audit"),
+		describeUncancelled(notStarted, "the controller has not started the reassignment yet. See: kstate why controller"),
+		describeUncancelled(survey.unparsableTopics(), "the topic's znode cannot be read. See: kstate audit"),
+	)
+}
+
+// describeUncancelled returns one message that names the skipped partitions or topics and gives the reason, or none
+// if nothing was skipped.
+func describeUncancelled[T any](skipped []T, reason string) []string {
+	if len(skipped) == 0 {
+		return nil
 	}
-	if len(notStarted) > 0 {
-		skipped = append(skipped, fmt.Sprintf(
-			"%s, because the controller has not started the reassignment yet. See: kstate why controller",
-			text.FirstOf(notStarted, maxListed, ", ")))
-	}
-	if unparsable := d.unparsableTopics(); len(unparsable) > 0 {
-		skipped = append(skipped, fmt.Sprintf("%s, because the topic's znode cannot be read. See: kstate audit",
-			text.FirstOf(unparsable, maxListed, ", ")))
-	}
-	return targets, skipped
+	return []string{fmt.Sprintf("%s, because %s", text.FirstOf(skipped, maxListed, ", "), reason)}
 }
 
 // planNoCancellations completes a plan that has nothing to send. It refuses the plan if a reassignment
@@ -99,49 +107,43 @@ func (d *draft) findCancellations(topics []string) (targets []model.Reassignment
 func (d *draft) planNoCancellations(topic string, skipped []string) {
 	switch {
 	case len(skipped) > 0:
-		d.refuse("the reassignments can be cancelled", "cannot cancel %s", skipped[0])
-	case topic != "":
+		const checkName = "the reassignments can be cancelled"
+		d.refuse(checkName, "cannot cancel %s", skipped[0])
+	case topic != everyTopic:
 		d.plan.Nothing = fmt.Sprintf("no partition of topic %s is being reassigned", topic)
 	default:
 		d.plan.Nothing = "no partition is being reassigned"
 	}
 }
 
-// withoutEndedMoves returns the confirmed plan without the reassignments that have ended since, for comparison
-// with the fresh plan that is made just before sending. It also makes the fresh plan report them as skipped.
-// While many reassignments run, some end during any confirmation, and that must not keep the operator from
-// cancelling the rest.
+// withoutEndedMoves lets a cancellation go ahead although some of its reassignments have ended during the
+// confirmation, which is likely while many run. It makes the fresh plan, which is made just before sending, report
+// them as skipped. It returns the confirmed plan without them, which the fresh plan must then match.
 //
-// It returns confirmed itself if that is another kind of plan, or if a new reassignment has started.
-func withoutEndedMoves(confirmed, fresh *Plan) *Plan {
+// If the confirmed plan is of another kind, or if a new reassignment has started, it returns that plan as it is.
+func withoutEndedMoves(confirmed, fresh *Plan) (expected *Plan) {
 	if !confirmed.reassignment.cancelsAllRunning {
 		return confirmed
 	}
-
-	runningNow := setOf(fresh.reassignment.partitions)
-	var ended []model.TopicPartition
-	stillRunning := 0
-	for _, tp := range confirmed.reassignment.partitions {
-		if runningNow[tp] {
-			stillRunning++
-		} else {
-			ended = append(ended, tp)
-		}
-	}
-	hasNewMoves := len(runningNow) > stillRunning
-	if len(ended) == 0 || hasNewMoves {
+	ended := partitionsExcept(confirmed.reassignment.partitions, fresh.reassignment.partitions)
+	started := partitionsExcept(fresh.reassignment.partitions, confirmed.reassignment.partitions)
+	if len(ended) == 0 || len(started) > 0 {
 		return confirmed
 	}
 
-	remaining := *confirmed
-	remaining.auditRequest = fresh.auditRequest
-	remaining.effects.partitions = maps.Clone(confirmed.effects.partitions)
-	for _, tp := range ended {
-		delete(remaining.effects.partitions, tp)
-	}
+	fresh.reportSkipped(describeUncancelled(ended, "the reassignment ended before it could be cancelled"))
 
-	skipped := fmt.Sprintf("%s, because the reassignment ended before it could be cancelled",
-		text.FirstOf(ended, maxListed, ", "))
-	fresh.reportSkipped([]string{skipped})
-	return &remaining
+	expected = new(*confirmed)
+	expected.auditRequest = fresh.auditRequest // the request's text, which lists only the remaining partitions
+	expected.effects.partitions = maps.Clone(confirmed.effects.partitions)
+	for _, tp := range ended {
+		delete(expected.effects.partitions, tp)
+	}
+	return expected
+}
+
+// partitionsExcept returns the partitions that are in list but not in other.
+func partitionsExcept(list, other []model.TopicPartition) []model.TopicPartition {
+	isInOther := setOf(other)
+	return slices.DeleteFunc(slices.Clone(list), func(tp model.TopicPartition) bool { return isInOther[tp] })
 }

@@ -17,16 +17,22 @@ import (
 
 // A moveSummary collects what a plan's reassignments do, for its Outcome and its warnings.
 type moveSummary struct {
-	tally    moveTally
-	shrunk   []shrinkingPartition // the partitions that will have fewer replicas
-	replaced []string             // the running reassignments whose target will change
+	tally  moveTally
+	shrunk []shrinkingPartition // the partitions that will have fewer replicas
 }
 
-// expectMove records the effects of one partition's move. It refuses the plan if the move promotes a replica
-// that must not lead.
+// recordMove records the replicas that a move gives its partition. It refuses the plan if the move promotes a
+// replica that must not lead.
+func (d *draft) recordMove(tp model.TopicPartition, current model.ReplicaAssignment, target []int32) {
+	d.plan.effects.partitions[tp] = effect{from: current.Replicas, to: target}
+	if d.promotesFirstReplica(tp, target) {
+		d.checkPreferredLeader(tp, target, "Put another broker first")
+	}
+}
+
+// expectMove adds a move to the plan's expected results, and notes whether it adds replicas or leaves fewer.
 func (d *draft) expectMove(tp model.TopicPartition, current model.ReplicaAssignment, target []int32) {
 	d.plan.expectFor(tp, "%s", describeReplicaChange(current.Replicas, target))
-	d.plan.effects.partitions[tp] = effect{from: current.Replicas, to: target}
 	d.moves.tally.add(current, target)
 
 	// A running reassignment may still be adding some of the current replicas, so compare with the original ones.
@@ -38,11 +44,6 @@ func (d *draft) expectMove(tp model.TopicPartition, current model.ReplicaAssignm
 	if len(target) < len(original) {
 		shrunk := shrinkingPartition{partition: tp, before: len(original), after: len(target)}
 		d.moves.shrunk = append(d.moves.shrunk, shrunk)
-	}
-
-	if d.promotesFirstReplica(tp, target) {
-		const adviceIfRefused = "Put another broker first"
-		d.checkPreferredLeader(tp, target, adviceIfRefused)
 	}
 }
 

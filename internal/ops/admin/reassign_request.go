@@ -13,18 +13,38 @@ import (
 
 // Since Kafka 2.4, the controller accepts reassignments in an AlterPartitionReassignments request. Unlike
 // /admin/reassign_partitions, the request can also replace or cancel a running reassignment. Each of its entries
-// either gives a partition new replicas or cancels its reassignment. The result for one partition is called a move.
+// either gives a partition new replicas or cancels its reassignment.
 
 // A reassignmentRequest is an AlterPartitionReassignments request that is being planned.
 type reassignmentRequest struct {
 	entries []model.ReassignmentTarget
 	topics  []string // the topics of the entries, sorted
-	via     string   // how the request reaches the controller
+	via     changeRoute
+}
+
+// A resolvedEntry is a valid entry of a request, with its partition's replicas before and after.
+type resolvedEntry struct {
+	partition      model.TopicPartition
+	isCancellation bool
+	before         model.ReplicaAssignment
+	after          []int32
+}
+
+// move returns the reassignment that has the same result as the entry.
+func (e resolvedEntry) move() znode.PartitionReassignment {
+	return znode.PartitionReassignment{TopicPartition: e.partition, Replicas: e.after}
+}
+
+func movesOfEntries(entries []resolvedEntry) (moves []znode.PartitionReassignment) {
+	for _, entry := range entries {
+		moves = append(moves, entry.move())
+	}
+	return moves
 }
 
 // AskReassignment plans an AlterPartitionReassignments request, which starts or cancels
 // reassignments.
-func (p *Planner) AskReassignment(entries []model.ReassignmentTarget, via string) (*Plan, error) {
+func (p *Planner) AskReassignment(entries []model.ReassignmentTarget, via changeRoute) (*Plan, error) {
 	var partitions []model.TopicPartition
 	cancellations := 0
 	for _, entry := range entries {
@@ -65,149 +85,175 @@ func (d *draft) planRequestThatCancels(request reassignmentRequest) {
 		return
 	}
 
-	moves, assignments := d.planReassignmentEntries(request)
+	entries := d.resolveEntries(request)
+	d.expectEntries(entries)
 	if d.refused() {
 		return
 	}
 
 	// No znode can cancel a reassignment, so this refuses the plan if it has to go through ZooKeeper.
 	if d.requireRequest(request.via, "cancelling a reassignment") {
-		d.addReassignmentRequest(request, moves, assignments)
+		d.addReassignmentRequest(request, entries)
 	}
 }
 
 // planRequestThatStarts plans a request in which every entry gives a partition new replicas.
 func (d *draft) planRequestThatStarts(request reassignmentRequest) {
-	moves, assignments := d.planReassignmentEntries(request)
+	entries := d.resolveEntries(request)
+	if running := repeatedReassignments(entries); running != nil && !d.refused() {
+		d.followRunningMoves(running)
+		return
+	}
+	d.expectEntries(entries)
 	if d.refused() {
 		return
 	}
 
-	// Pass nil so that a move doesn't count as running just because /admin/reassign_partitions lists it.
-	// This request may be meant to get around a controller that ignores that znode.
-	if running := alreadyRunning(moves, assignments, nil); running != nil {
-		// Nothing will be sent, so discard the effects that the entries have added.
-		d.plan.Expect = nil
-		d.plan.reassignment.copies = nil
-		d.followRunningMoves(running)
+	moves := movesOfEntries(entries)
+	cluster := d.surveyWholeTopics(request.topics)
+	if !d.checkReordersCopyNothing(cluster, moves) {
 		return
 	}
-
-	if handled := d.planAsReorder(moves, request.via); handled {
+	if canRunAsReorders(cluster, moves) {
+		d.planReorders(cluster, moves, request.via)
 		return
 	}
 	if d.checkRequestSupported(request.via, "to reassign partitions", adviceUseZooKeeper) {
-		d.addReassignmentRequest(request, moves, assignments)
+		d.addReassignmentRequest(request, entries)
 	}
 }
 
-// addReassignmentRequest completes the plan: it checks and describes what the moves will do, and adds the request.
-func (d *draft) addReassignmentRequest(
-	request reassignmentRequest, moves []znode.PartitionReassignment, assignments map[string]znode.TopicAssignment,
-) {
-	if len(d.moves.replaced) > 0 {
-		d.warn("this will replace the running reassignment of %s", text.FirstOf(d.moves.replaced, maxListed, ", "))
+// repeatedReassignments returns the running reassignments that the entries repeat, or nil if any entry asks for
+// something new. It ignores /admin/reassign_partitions, because the request may be meant to get around a controller
+// that doesn't act on that znode.
+func repeatedReassignments(entries []resolvedEntry) (running []znode.PartitionReassignment) {
+	for _, entry := range entries {
+		if !slices.Equal(entry.before.Target(), entry.after) {
+			return nil
+		}
+		if entry.before.IsBeingReassigned() {
+			running = append(running, entry.move())
+		}
 	}
+	return running
+}
+
+// expectEntries adds the entries to the plan's expected results.
+func (d *draft) expectEntries(entries []resolvedEntry) {
+	for _, entry := range entries {
+		if entry.isCancellation {
+			d.plan.expectFor(entry.partition, "back to %s", model.JoinIDs(entry.after))
+			d.moves.tally.add(entry.before, entry.after)
+		} else {
+			d.expectMove(entry.partition, entry.before, entry.after)
+		}
+	}
+}
+
+// addReassignmentRequest completes the plan with the request, its warnings and its outcome.
+func (d *draft) addReassignmentRequest(request reassignmentRequest, entries []resolvedEntry) {
+	moves := movesOfEntries(entries)
+	d.warnOfReplacedReassignments(entries)
 	if !d.plan.reassignment.onlyCancels {
-		d.checkSpace()
-		d.warnOfShrinking()
-		d.warnOfOtherMoves(moves)
+		d.checkImpactOfMoves(moves)
 	}
 
 	var lines []string
-	for _, move := range moves {
-		assignment := assignments[move.Topic]
-		current, _ := assignment.Assignment(move.Partition)
-		lines = append(lines, reassignmentLine(move.TopicPartition, current.Replicas, move.Replicas))
+	for _, entry := range entries {
+		lines = append(lines, reassignmentLine(entry.partition, entry.before.Replicas, entry.after))
 	}
 	title := "AlterPartitionReassignments: " + d.plan.What
 	d.addRequest(title, request.via, lines, &model.AlterPartitionReassignments{Partitions: request.entries})
 
 	d.plan.Topics = request.topics
 	d.plan.Outcome = d.moves.tally.String()
-	d.plan.followMoves(followUntilMoved, moves)
+	d.plan.Follow = followUntilMoved
+	d.plan.followMoves(moves)
 }
 
-// planReassignmentEntries checks and plans the entries of a request, topic by topic. It returns the replicas
-// that each partition will end up with, and the topics' current assignments.
-func (d *draft) planReassignmentEntries(
-	request reassignmentRequest,
-) (moves []znode.PartitionReassignment, assignments map[string]znode.TopicAssignment) {
-	assignments = map[string]znode.TopicAssignment{}
+// warnOfReplacedReassignments warns of the running reassignments that the entries give another target.
+func (d *draft) warnOfReplacedReassignments(entries []resolvedEntry) {
+	var replaced []string
+	for _, entry := range entries {
+		if entry.isCancellation || !entry.before.IsBeingReassigned() {
+			continue
+		}
+		if oldTarget := entry.before.Target(); !slices.Equal(oldTarget, entry.after) {
+			replaced = append(replaced, fmt.Sprintf("%s (to %s)", entry.partition, model.JoinIDs(oldTarget)))
+		}
+	}
+	if len(replaced) > 0 {
+		d.warn("this will replace the running reassignment of %s", text.FirstOf(replaced, maxListed, ", "))
+	}
+}
+
+// resolveEntries checks the entries of a request, topic by topic, and returns the valid ones. An invalid one refuses
+// the plan.
+func (d *draft) resolveEntries(request reassignmentRequest) (valid []resolvedEntry) {
 	seen := map[model.TopicPartition]bool{}
 	for _, topic := range request.topics {
 		_, assignment, ok := d.readExistingTopic(topic)
 		if !ok || !d.checkNotBeingDeleted(topic) {
 			break
 		}
-		assignments[topic] = assignment
 
 		for _, entry := range request.entries {
-			tp := entry.TopicPartition
-			if tp.Topic != topic || !d.checkListedOnce(tp, seen) {
+			if entry.Topic != topic || !d.checkListedOnce(entry.TopicPartition, seen) {
 				continue
 			}
-			if replicas, ok := d.planReassignmentEntry(entry, &assignment); ok {
-				moves = append(moves, znode.PartitionReassignment{TopicPartition: tp, Replicas: replicas})
+			if resolved, ok := d.resolveEntry(entry, &assignment); ok {
+				valid = append(valid, resolved)
 			}
 		}
 	}
 
 	// Each entry has recorded the same check that the brokers are up, so drop the repetitions.
 	d.plan.Checks = slices.Compact(d.plan.Checks)
-	return moves, assignments
+	return valid
 }
 
-// planReassignmentEntry checks and plans one entry, and returns the replicas that its partition will have. If
-// the entry is invalid, it refuses the plan and reports false.
-func (d *draft) planReassignmentEntry(
-	entry model.ReassignmentTarget, assignment *znode.TopicAssignment,
-) (replicas []int32, ok bool) {
+// resolveEntry checks one entry against its topic's znode. If the entry is invalid, it refuses the plan and reports
+// false.
+func (d *draft) resolveEntry(entry model.ReassignmentTarget, topic *znode.TopicAssignment) (resolvedEntry, bool) {
 	tp := entry.TopicPartition
-	current, exists := assignment.Assignment(tp.Partition)
+	current, exists := topic.Assignment(tp.Partition)
 	if !exists {
 		d.refuse("the partitions exist", "there is no partition %s", tp)
-		return nil, false
+		return resolvedEntry{}, false
 	}
 
 	if entry.Cancel {
-		if !d.checkCancellable(tp, assignment) {
-			return nil, false
+		if !d.checkCancellable(tp, topic) {
+			return resolvedEntry{}, false
 		}
-		original := current.Origin()
-		d.plan.expectFor(tp, "back to %s", model.JoinIDs(original))
-		d.moves.tally.add(current, original)
-		return original, true
+		return resolvedEntry{partition: tp, isCancellation: true, before: current, after: current.Origin()}, true
 	}
 
-	replicas = entry.Target
-	if len(replicas) == 0 || model.Repeats(replicas) {
+	target := entry.Target
+	if len(target) == 0 || model.Repeats(target) {
 		d.refuse("the new replicas are valid",
-			"the new replicas of %s are missing, or contain the same broker twice: %s", tp, model.IDsOrNone(replicas))
-		return nil, false
+			"the new replicas of %s are missing, or contain the same broker twice: %s", tp, model.IDsOrNone(target))
+		return resolvedEntry{}, false
 	}
-	if current.IsBeingReassigned() && !slices.Equal(current.Target(), replicas) {
-		d.moves.replaced = append(d.moves.replaced, fmt.Sprintf("%s (to %s)", tp, model.JoinIDs(current.Target())))
-	}
-	d.expectMove(tp, current, replicas)
+	d.recordMove(tp, current, target)
 
 	// A reorder may include brokers that are down. It copies nothing, and during an outage it
 	// decides which replica an unclean election picks.
-	isReorder := !current.IsBeingReassigned() && leaders.SameReplicas(replicas, current.Replicas)
+	isReorder := !current.IsBeingReassigned() && leaders.SameReplicas(target, current.Replicas)
 	if !isReorder {
-		d.checkBrokersAreUp([][]int32{replicas}, d.brokers())
+		d.checkBrokersAreUp([][]int32{target}, d.brokers())
 	}
-	return replicas, true
+	return resolvedEntry{partition: tp, before: current, after: target}, true
 }
 
 // checkCancellable reports whether a partition has a reassignment that can be cancelled, and refuses
 // the plan if not.
-func (d *draft) checkCancellable(tp model.TopicPartition, assignment *znode.TopicAssignment) bool {
-	if d.isMovingBefore24(tp, assignment) {
+func (d *draft) checkCancellable(tp model.TopicPartition, topic *znode.TopicAssignment) bool {
+	if d.isReassignedByOldController(tp, topic) {
 		d.refuse("the reassignment can be cancelled", "%s", state.NoCancelBefore24)
 		return false
 	}
-	current, _ := assignment.Assignment(tp.Partition)
+	current, _ := topic.Assignment(tp.Partition)
 	if current.IsBeingReassigned() {
 		return true
 	}
@@ -222,9 +268,9 @@ func (d *draft) checkCancellable(tp model.TopicPartition, assignment *znode.Topi
 	return false
 }
 
-// isMovingBefore24 reports whether a controller older than Kafka 2.4 is reassigning a partition.
-func (d *draft) isMovingBefore24(tp model.TopicPartition, assignment *znode.TopicAssignment) bool {
-	if assignment.Version > 1 {
+// isReassignedByOldController reports whether a controller older than Kafka 2.4 is reassigning a partition.
+func (d *draft) isReassignedByOldController(tp model.TopicPartition, topic *znode.TopicAssignment) bool {
+	if topic.Version > 1 {
 		return false // Kafka 2.4 or later has written the topic's znode
 	}
 

@@ -51,7 +51,7 @@ func (p *Planner) Repair(goal placement.Goal, via string) (*Plan, error) {
 	if d.err != nil {
 		return d.finish()
 	}
-	skipReasons := repair.explainSkipped(goal, d.unparsableTopics())
+	skipReasons := repair.explainSkipped(goal, d.lastSurvey.unparsableTopics())
 	if len(repair.Moves) == 0 {
 		d.planRepairWithoutMoves(repair, goal, skipReasons)
 		return d.finish()
@@ -113,7 +113,7 @@ func (p *Plan) attachRepair(repair *Repair) {
 	allMoves := slices.Concat(repair.Moves, repair.Running)
 	if UnderWay(&p.Plan) {
 		// The same moves were requested earlier, and the controller has yet to start them. The plan only waits.
-		p.followMoves(p.Follow, allMoves)
+		p.followMoves(allMoves)
 		return
 	}
 
@@ -124,7 +124,7 @@ func (p *Plan) attachRepair(repair *Repair) {
 	if waitsForMoves && len(repair.Running) > 0 {
 		p.Outcome += fmt.Sprintf(" It will also wait for %s.", text.Plural(len(repair.Running), "running reassignment"))
 		p.Notes = append(p.Notes, describeRunningMoves(repair.Running))
-		p.followMoves(p.Follow, allMoves)
+		p.followMoves(allMoves)
 	}
 
 	if p.Refused() == "" {

@@ -9,9 +9,6 @@ import (
 // kstate or with Kafka's tool, kafka-reassign-partitions.sh. Only the tool will do if kstate may not write a throttle,
 // or if the repair is too large for a znode. This file plans such a repair, and works out how to run the tool.
 
-// viaTool is the value of a via argument for a change that Kafka's tool carries out. Plans show it to the operator.
-const viaTool = "kafka-reassign-partitions.sh"
-
 // RepairForLater is like Repair, but the plan is only saved. It sets no throttle, but works out the config edits
 // that Planner.Throttle would take (see Operation.ThrottleEdits).
 func (a *Administrator) RepairForLater(goal placement.Goal) (*Operation, error) {

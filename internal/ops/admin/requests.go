@@ -10,22 +10,31 @@ import (
 
 // Most changes are written to ZooKeeper, but some are sent to the controller as a request in Kafka's protocol. These
 // are planned from the znodes like any other. The plan only describes the request, and an Operation sends it.
-//
-// Throughout the package, an argument named via gives the route of a change, which is one of:
-//   - viaZooKeeper: kstate writes a znode
-//   - viaEngine: kstate is the controller, and handles the request itself
-//   - viaTool: the operator runs kafka-reassign-partitions.sh
-//   - the addresses of the brokers to which kstate sends the request
 
-// viaZooKeeper is the route of a change that is written as a znode.
-const viaZooKeeper = ""
+// A changeRoute says how a change reaches the controller. It is either the addresses of the brokers to which kstate
+// sends a request, or one of viaZooKeeper, viaTool and viaEngine (kstate is the controller itself).
+type changeRoute = string
+
+const (
+	viaZooKeeper changeRoute = ""                             // kstate writes a znode
+	viaTool      changeRoute = "kafka-reassign-partitions.sh" // the operator runs Kafka's tool
+)
+
+// isRouteToBrokers reports whether kstate itself sends a request to brokers.
+func isRouteToBrokers(via changeRoute) bool {
+	switch via {
+	case viaZooKeeper, viaTool, viaEngine:
+		return false
+	}
+	return true
+}
 
 // addRequest describes a request in the plan, with a title and one line for each partition. A plan that runs in
 // batches may describe several requests, but only the first is stored in Plan.ControllerRequest.
-func (d *draft) addRequest(title, via string, lines []string, request model.Request) {
+func (d *draft) addRequest(title string, via changeRoute, lines []string, request model.Request) {
 	p := d.plan
 	var heading []string
-	if isFirst := p.ControllerRequest == nil; isFirst {
+	if p.ControllerRequest == nil {
 		p.ControllerRequest = request
 		heading = []string{title, "via " + via}
 	} else {
@@ -53,37 +62,46 @@ const (
 // kstate's requests came with Kafka 2.4: AlterPartitionReassignments, and ElectLeaders with an election type.
 //
 // The purpose is a phrase such as "to reassign partitions" or "for an unclean election".
-func (d *draft) checkRequestSupported(via, purpose, advice string) bool {
-	sendsToBrokers := via != viaZooKeeper && via != viaEngine && via != viaTool
-	if !sendsToBrokers {
+func (d *draft) checkRequestSupported(via changeRoute, purpose, advice string) bool {
+	if !isRouteToBrokers(via) {
 		return true
 	}
 
 	const checkName = "the controller supports the request"
 	switch releases := d.controllerReleases(); {
-	case releases.Lacks(model.IBP_2_4_IV0):
+	case isSurelyBefore24(releases):
 		d.refuse(checkName, "Kafka before 2.4 has no request %s, and the controller runs %s: %s",
 			purpose, releases, advice)
 		return false
-	case !releases.Has(model.IBP_2_4_IV0): // the range has both older and newer releases
+	case mayBeBefore24(releases):
 		d.warn("the request %s needs Kafka 2.4, and the controller's release is unknown (%s). If it is older, %s",
 			purpose, releases, advice)
 	}
 	return true
 }
 
+// isSurelyBefore24 reports whether every release in the range is older than Kafka 2.4.
+func isSurelyBefore24(releases model.ReleaseRange) bool { return releases.Lacks(model.IBP_2_4_IV0) }
+
+// mayBeBefore24 reports whether some release in the range is older than Kafka 2.4.
+func mayBeBefore24(releases model.ReleaseRange) bool { return !releases.Has(model.IBP_2_4_IV0) }
+
 // controllerReleases returns the range of releases that the controller may run. It can be narrower
 // than that of the whole cluster, for example in the middle of an upgrade.
 func (d *draft) controllerReleases() model.ReleaseRange {
 	z := d.get(znode.ControllerPath)
+	if z.Missing {
+		return d.releases()
+	}
 	controller, err := znode.DecodeControllerRegistration(z.Path, z.Data)
-	if err != nil || z.Missing {
+	if err != nil {
 		return d.releases()
 	}
 
 	// A controller without a broker is another kstate process, which accepts every request.
 	if controller.Brokerless {
-		return model.ReleaseRange{}.Since(model.LatestIBP)
+		var anyRelease model.ReleaseRange
+		return anyRelease.Since(model.LatestIBP)
 	}
 
 	response := d.planner.brokerResponses().Brokers[controller.Broker]
@@ -93,13 +111,14 @@ func (d *draft) controllerReleases() model.ReleaseRange {
 	return model.ReleaseRange{Oldest: response.Oldest, Newest: response.Newest}
 }
 
-// checkSameCluster refuses p unless ZooKeeper has the cluster ID that the brokers at address via have reported.
-func (p *Plan) checkSameCluster(reportedID, via string) {
+// checkSameCluster refuses a finished plan unless the brokers at addresses have reported ZooKeeper's cluster ID.
+func (p *Plan) checkSameCluster(reportedID, addresses string) {
 	const checkName = "the brokers belong to this cluster"
 	if reportedID != p.ClusterID {
 		p.refuseAndClear(checkName, fmt.Sprintf(
-			"%s belongs to cluster %s, but ZooKeeper belongs to %s; check the addresses", via, reportedID, p.ClusterID))
+			"%s belongs to cluster %s, but ZooKeeper belongs to %s; check the addresses",
+			addresses, reportedID, p.ClusterID))
 		return
 	}
-	p.addPassedCheck(checkName, fmt.Sprintf("%s belongs to cluster %s", via, reportedID))
+	p.addPassedCheck(checkName, fmt.Sprintf("%s belongs to cluster %s", addresses, reportedID))
 }

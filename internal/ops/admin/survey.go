@@ -23,12 +23,22 @@ type surveyResult struct {
 	topicZnodes map[string]model.Znode // by topic name
 }
 
-// survey reads the cluster in a few round trips, and returns it in the form that package leaders plans from. It also
-// stores the znodes in d.lastSurvey, for the later steps of the plan.
+// everyTopic stands in for a topic's name when a command applies to the whole cluster.
+const everyTopic = ""
+
+// checkScopeExists refuses the plan if a command is limited to a topic whose znode is missing or invalid.
+func (d *draft) checkScopeExists(topic string) {
+	if topic != everyTopic {
+		d.readExistingTopic(topic)
+	}
+}
+
+// surveyZnodes reads the cluster in a few round trips. It also stores the result in d.lastSurvey, for the later steps
+// of the plan.
 //
 // It reads the given topics, and the states of those of their partitions for which needsState returns true. For either
 // argument, nil means all.
-func (d *draft) survey(topics []string, needsState func(model.TopicPartition) bool) leaders.Cluster {
+func (d *draft) surveyZnodes(topics []string, needsState func(model.TopicPartition) bool) surveyResult {
 	if d.cachedReleases == nil {
 		d.cachedReleases = new(d.releases())
 	}
@@ -43,6 +53,12 @@ func (d *draft) survey(topics []string, needsState func(model.TopicPartition) bo
 	cluster.SetBrokerAnswers(d.planner.brokerResponses())
 
 	d.lastSurvey = surveyResult{cluster: cluster, topicZnodes: topicZnodes}
+	return d.lastSurvey
+}
+
+// survey is like surveyZnodes, but returns the cluster in the form that package leaders plans from.
+func (d *draft) survey(topics []string, needsState func(model.TopicPartition) bool) leaders.Cluster {
+	cluster := d.surveyZnodes(topics, needsState).cluster
 	return leaders.Cluster{
 		View:      cluster.View(),
 		Releases:  cluster.Releases(),
@@ -53,6 +69,9 @@ func (d *draft) survey(topics []string, needsState func(model.TopicPartition) bo
 
 // surveyAll surveys the whole cluster.
 func (d *draft) surveyAll() leaders.Cluster { return d.survey(nil, nil) }
+
+// surveyWholeTopics surveys the given topics with all their partitions.
+func (d *draft) surveyWholeTopics(topics []string) leaders.Cluster { return d.survey(topics, nil) }
 
 // surveyPartitions surveys the given partitions.
 func (d *draft) surveyPartitions(partitions []model.TopicPartition) leaders.Cluster {
@@ -126,11 +145,10 @@ func (d *draft) startProgress(unit progress.Unit, total int) *progress.Task {
 	return d.readProgress
 }
 
-// unparsableTopics returns the topics of the last survey whose znode is invalid. They may have
-// replicas on any broker.
-func (d *draft) unparsableTopics() (topics []string) {
-	for _, name := range slices.Sorted(maps.Keys(d.lastSurvey.topicZnodes)) {
-		if _, unparsable := d.lastSurvey.cluster.ZnodeError(znode.TopicPath(name)); unparsable {
+// unparsableTopics returns the topics whose znode is invalid. They may have replicas on any broker.
+func (s surveyResult) unparsableTopics() (topics []string) {
+	for _, name := range slices.Sorted(maps.Keys(s.topicZnodes)) {
+		if _, unparsable := s.cluster.ZnodeError(znode.TopicPath(name)); unparsable {
 			topics = append(topics, name)
 		}
 	}

@@ -23,31 +23,38 @@ func UnderWay(p *command.Plan) bool {
 	return hasNothingToWrite && hasWorkToFollow
 }
 
-// followEarlierWork waits for the work of a plan that is UnderWay, and returns its last progress, or nil if
-// the options say not to wait. It writes nothing, so the audit log gets no record.
+// isUnderWay is UnderWay for a plan of this package.
+func (p *Plan) isUnderWay() bool { return UnderWay(&p.Plan) }
+
+// followEarlierWork waits for the work of a plan that is UnderWay, and returns its last progress. If the options say
+// not to wait, there is neither progress nor an error. It writes nothing, so the audit log gets no record.
 func (c *Operation) followEarlierWork(opt *RunOptions) (*Progress, error) {
-	if !opt.waitsForOutcome() {
+	switch {
+	case !opt.waitsForOutcome():
 		opt.Report(Progress{State: "running", Text: notFollowedText})
 		return nil, nil
-	}
-	if opt.DryRun {
-		// A dry run doesn't wait either, so its error says that the outcome is unknown.
-		stillRunning := c.plan.Nothing
-		err := fmt.Errorf("not finished: %s", stillRunning)
-		return &Progress{State: "running", Text: stillRunning}, source.Unknown(err)
+	case opt.DryRun:
+		return unfinishedDryRun(c.plan.Nothing)
 	}
 
 	c.follower = c.plan.Follower()
 	return c.follow(opt, "requested earlier")
 }
 
-// followUntilMoved tells the operator what kstate will follow if the plan writes no request znode of its own.
+// unfinishedDryRun returns the results of a dry run that has found earlier work, which status describes. A dry run
+// doesn't wait for that work, so its error says that the outcome is unknown.
+func unfinishedDryRun(status string) (*Progress, error) {
+	return &Progress{State: "running", Text: status}, source.Unknown(fmt.Errorf("not finished: %s", status))
+}
+
+// followUntilMoved tells the operator what kstate will follow if the plan writes no znode of its own.
 const followUntilMoved = "each partition until it has been reassigned"
 
-// followRunningMoves turns the plan into one that is UnderWay, and waits for the running reassignments.
+// followRunningMoves completes a plan that is UnderWay: it will only wait for the running reassignments.
 func (d *draft) followRunningMoves(running []znode.PartitionReassignment) {
 	d.plan.Nothing = describeRunningMoves(running)
-	d.plan.followMoves(followUntilMoved, running)
+	d.plan.Follow = followUntilMoved
+	d.plan.followMoves(running)
 }
 
 // describeRunningMoves returns a sentence such as "the reassignment of 2 partitions is still running: a-0, a-1".
@@ -58,17 +65,12 @@ func describeRunningMoves(running []znode.PartitionReassignment) string {
 
 // alreadyRunning detects a repeated reassignment. If each of the wanted moves is either running or
 // complete, it returns the running ones. It returns nil if any move has yet to be requested, or if
-// none is running.
-//
-// assignments holds the topics' znodes, and requested holds the result of requestedMoves, or nil.
+// none is running. The requested argument is the content of /admin/reassign_partitions.
 func alreadyRunning(
-	wanted []znode.PartitionReassignment,
-	assignments map[string]znode.TopicAssignment,
-	requested map[model.TopicPartition][]int32,
+	wanted []znode.PartitionReassignment, assignments assignmentsByTopic, requested map[model.TopicPartition][]int32,
 ) (running []znode.PartitionReassignment) {
 	for _, move := range wanted {
-		assignment := assignments[move.Topic]
-		current, exists := assignment.Assignment(move.Partition)
+		current, exists := assignments.of(move.TopicPartition)
 		if !exists {
 			return nil
 		}
@@ -105,18 +107,30 @@ func (d *draft) requestedMoves() map[model.TopicPartition][]int32 {
 	return targets
 }
 
-// checkNoQueuedMoves checks that no reassignment is queued, which means requested but not yet started
-// by the controller. It reports whether the check passed. An empty topic stands for all topics.
+// checkNoQueuedMoves checks that no reassignment of a topic, or of everyTopic, is queued. It reports whether the
+// check passed.
 //
-// Call it before concluding from d.lastSurvey, the partitions as last read, that there is nothing to
-// do. A queued reassignment doesn't show there, but is about to change them.
+// Call it after a survey has found nothing to do. A queued reassignment doesn't show in the surveyed partitions, but
+// is about to change them.
 func (d *draft) checkNoQueuedMoves(topic string) bool {
-	var queued []model.TopicPartition
-	for tp, target := range d.requestedMoves() {
-		if topic != "" && tp.Topic != topic {
+	queued := queuedMovesOf(topic, d.requestedMoves(), d.lastSurvey.cluster.View())
+	if len(queued) > 0 {
+		d.refuseQueuedMoves(queued)
+		return false
+	}
+	return true
+}
+
+// queuedMovesOf returns, in order, the partitions whose reassignment is queued: it has been requested, but v shows
+// that the controller hasn't started it.
+func queuedMovesOf(
+	topic string, requested map[model.TopicPartition][]int32, v *model.View,
+) (queued []model.TopicPartition) {
+	for tp, target := range requested {
+		if topic != everyTopic && tp.Topic != topic {
 			continue
 		}
-		partition := d.lastSurvey.cluster.View().Partition(tp)
+		partition := v.Partition(tp)
 		if partition == nil || partition.Assignment == nil {
 			continue
 		}
@@ -126,13 +140,8 @@ func (d *draft) checkNoQueuedMoves(topic string) bool {
 			queued = append(queued, tp)
 		}
 	}
-	if len(queued) == 0 {
-		return true
-	}
-
 	slices.SortFunc(queued, model.TopicPartition.Compare)
-	d.refuseQueuedMoves(queued)
-	return false
+	return queued
 }
 
 // refuseQueuedMoves refuses a plan because of requested reassignments that the controller hasn't started.
