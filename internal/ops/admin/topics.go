@@ -20,10 +20,12 @@ func (p *Planner) CreateTopic(c command.CreateTopic) (*Plan, error) {
 	d.checkPartitionLimit(c.Partitions)
 
 	brokers := d.brokers()
-	replicaLists := c.Assignment
+	var replicaLists [][]int32
 	if !d.refused() {
 		replicaLists = d.replicasOfNewTopic(c, brokers)
 	}
+
+	// This also adds a note on the znode's format, which even a refused plan shows.
 	assignment := d.newTopicAssignment(numberPartitions(replicaLists, 0))
 	oldConfig := d.get(znode.TopicConfigPath(c.Topic))
 	if d.refused() {
@@ -34,21 +36,23 @@ func (p *Planner) CreateTopic(c command.CreateTopic) (*Plan, error) {
 	d.describeReplicaSpread(replicaLists, brokers)
 	d.warnOfOldLogs(c.Topic)
 
-	topicPath := znode.TopicPath(c.Topic)
-	d.writeTopicConfig(oldConfig, c.Config)
-	d.createParents(topicPath)
-	d.create(topicPath, encodeTopic(assignment))
+	d.planTopicConfigZnode(oldConfig, c.Config)
+	d.planTopicZnode(c.Topic, assignment)
 	d.checkTransactionSize(adviceSplitChange)
 
 	d.warnOfCreateTopicPolicy()
 	d.plan.Outcome = fmt.Sprintf("This will create %s.", describePartitions(assignment.Partitions))
-
-	d.plan.Follow = "each partition until it has a leader"
-	d.plan.Watch = []string{topicPath}
-	d.plan.newFollower = func() Follower {
-		return &newPartitionsFollower{topic: c.Topic, to: int32(len(assignment.Partitions))}
-	}
+	d.plan.followNewTopic(c.Topic, len(assignment.Partitions))
 	return d.finish()
+}
+
+// followNewTopic makes kstate watch a new topic until all its partitions have a leader.
+func (p *Plan) followNewTopic(topic string, partitionCount int) {
+	p.Follow = "each partition until it has a leader"
+	p.Watch = []string{znode.TopicPath(topic)}
+	p.newFollower = func() Follower {
+		return &newPartitionsFollower{topic: topic, from: 0, to: int32(partitionCount)}
+	}
 }
 
 // checkNewName checks that a topic with this name can be created.
@@ -66,32 +70,32 @@ const clusterMetadataTopic = "__cluster_metadata"
 
 // checkTopicNameValid checks that Kafka allows the name, and reports whether it does.
 func (d *draft) checkTopicNameValid(topic string) bool {
-	const what = "the name is valid"
+	const checkName = "the name is valid"
 	if err := model.ValidateTopicName(topic); err != nil {
-		d.refuse(what, "%v", err)
+		d.refuse(checkName, "%v", err)
 		return false
 	}
 	if topic == clusterMetadataTopic {
-		d.refuse(what, "Kafka reserves %s for the metadata log of KRaft: choose another name", topic)
+		d.refuse(checkName, "Kafka reserves %s for the metadata log of KRaft: choose another name", topic)
 		return false
 	}
-	d.pass(what, "%s", topic)
+	d.pass(checkName, "%s", topic)
 	return true
 }
 
 // checkTopicNameAvailable checks that no topic has the name, and reports whether the name is free.
 func (d *draft) checkTopicNameAvailable(topic string) bool {
-	const what = "the name is available"
+	const checkName = "the name is available"
 	path := znode.TopicPath(topic)
 	if d.get(path).Missing {
-		d.pass(what, "%s does not exist", path)
+		d.pass(checkName, "%s does not exist", path)
 		return true
 	}
 
 	if isBeingDeleted := !d.get(znode.DeleteTopicPath(topic)).Missing; isBeingDeleted {
 		d.checkNotBeingDeleted(topic) // refuses the plan with more specific advice
 	} else {
-		d.refuse(what, "topic %s already exists", topic)
+		d.refuse(checkName, "topic %s already exists", topic)
 	}
 	return false
 }
@@ -122,13 +126,19 @@ func (d *draft) replicasOfNewTopic(c command.CreateTopic, brokers []model.Broker
 	}
 
 	spec := placementSpec{count: c.Partitions, replicationFactor: c.ReplicationFactor}
-	if n := uint32(len(brokers)); n > 0 {
-		// The first and the last four bytes of a random ID serve as two random numbers.
-		random := d.planner.randomID()
-		spec.startIndex = int(binary.BigEndian.Uint32(random[0:4]) % n)
-		spec.replicaShift = int(binary.BigEndian.Uint32(random[12:16]) % n)
+	if len(brokers) > 0 {
+		spec.startIndex, spec.replicaShift = d.planner.twoRandomIndexes(len(brokers))
 	}
 	return d.placeReplicas(brokers, spec)
+}
+
+// twoRandomIndexes returns two numbers below n. They come from randomID, so that they are the same when a confirmed
+// plan is made again.
+func (p *Planner) twoRandomIndexes(n int) (first, second int) {
+	random := p.randomID()
+	first = int(binary.BigEndian.Uint32(random[0:4]) % uint32(n))
+	second = int(binary.BigEndian.Uint32(random[12:16]) % uint32(n))
+	return first, second
 }
 
 // replicationFactorOf returns the number of replicas of the first partition, or 0 if there is no partition.
@@ -151,8 +161,8 @@ func (d *draft) describeReplicaSpread(replicaLists [][]int32, brokers []model.Br
 	}
 }
 
-// writeTopicConfig plans to create a new topic's config znode, or to overwrite an old one.
-func (d *draft) writeTopicConfig(old model.Znode, overrides map[string]string) {
+// planTopicConfigZnode plans to create a new topic's config znode, or to overwrite an old one.
+func (d *draft) planTopicConfigZnode(old model.Znode, overrides map[string]string) {
 	d.createParents(old.Path)
 	if old.Missing {
 		d.create(old.Path, znode.EncodeConfig(overrides))
@@ -160,6 +170,13 @@ func (d *draft) writeTopicConfig(old model.Znode, overrides map[string]string) {
 	}
 	d.addNote("%s is left over from an earlier topic with this name and will be overwritten", old.Path)
 	d.set(old, znode.EncodeConfig(overrides))
+}
+
+// planTopicZnode plans to create the znode that holds a new topic's assignment.
+func (d *draft) planTopicZnode(topic string, assignment znode.TopicAssignment) {
+	path := znode.TopicPath(topic)
+	d.createParents(path)
+	d.create(path, encodeTopic(assignment))
 }
 
 // warnOfCreateTopicPolicy warns if the brokers have a CreateTopicPolicy, which a write to ZooKeeper bypasses.
