@@ -22,12 +22,14 @@ type Repair struct {
 	placement.Result
 	Cluster *state.Cluster // the cluster state that the moves were chosen for
 
-	NeedsTool bool // only Kafka's tools can run it with a throttle; set by RepairForLater
+	// NeedsTool reports that the operator has to start a saved repair with kafka-reassign-partitions.sh, because
+	// kstate could not start or throttle it. Only RepairForLater sets it.
+	NeedsTool bool
 }
 
 // Repair prepares a reassignment that replaces brokers or adds replicas.
 func (a *Administrator) Repair(goal placement.Goal) (*Operation, error) {
-	return a.prepareReassignment(withThrottle(func(p *Planner, via string) (*Plan, error) {
+	return a.prepareReassignment(withThrottle(func(p *Planner, via changeRoute) (*Plan, error) {
 		return p.Repair(goal, via)
 	}))
 }
@@ -37,23 +39,20 @@ func (a *Administrator) Repair(goal placement.Goal) (*Operation, error) {
 func (c *Operation) Repair() *Repair { return c.plan.reassignment.repair }
 
 // Repair plans a reassignment that achieves goal, skipping any partitions that can't be reassigned right now.
-// The via argument says how it reaches the controller: as a znode (viaZooKeeper) or as a request.
-func (p *Planner) Repair(goal placement.Goal, via string) (*Plan, error) {
+func (p *Planner) Repair(goal placement.Goal, via changeRoute) (*Plan, error) {
+	// This draft chooses the moves. It becomes the plan only if there is none to start.
 	d := p.newDraft(repairTitle(goal), goal.Topic)
-	if goal.Topic != "" {
-		d.readExistingTopic(goal.Topic)
-	}
+	d.checkScopeExists(goal.Topic)
 	if d.refused() {
 		return d.finish()
 	}
 
-	repair := d.chooseMoves(goal)
-	if d.err != nil {
-		return d.finish()
+	repair, skipReasons, err := d.chooseMoves(goal)
+	if err != nil {
+		return nil, err
 	}
-	skipReasons := repair.explainSkipped(goal, d.lastSurvey.unparsableTopics())
 	if len(repair.Moves) == 0 {
-		d.planRepairWithoutMoves(repair, goal, skipReasons)
+		d.planNoMoves(repair, goal, skipReasons)
 		return d.finish()
 	}
 
@@ -69,16 +68,12 @@ func (p *Planner) Repair(goal placement.Goal, via string) (*Plan, error) {
 	return plan, nil
 }
 
-// chooseMoves reads the cluster and chooses the new replicas.
-func (d *draft) chooseMoves(goal placement.Goal) *Repair {
+// chooseMoves reads the cluster and chooses the new replicas. It also explains why it skips partitions, if it does.
+func (d *draft) chooseMoves(goal placement.Goal) (repair *Repair, skipReasons []string, err error) {
 	// Read all topics, because all of them count towards a broker's load.
-	inScope := func(tp model.TopicPartition) bool { return goal.Topic == "" || tp.Topic == goal.Topic }
-	v := d.survey(nil, inScope).View
-
-	// Avoid the brokers whose responses to kstate's queries, if it made any, show that they can't lead.
-	queried := d.planner.queried
-	cannotLead := func(id int32) bool { return queried != nil && queried.MayLead(id).Objection() != "" }
-	result := placement.Plan(queried, v, goal, cannotLead)
+	inScope := func(tp model.TopicPartition) bool { return goal.Topic == everyTopic || tp.Topic == goal.Topic }
+	survey := d.surveyEveryTopic(inScope)
+	result := placement.Plan(d.planner.queried, survey.cluster.View(), goal, d.planner.isKnownUnableToLead)
 
 	// Take the target of a running reassignment from /admin/reassign_partitions if it is there. Before Kafka 2.4,
 	// the topic's znode lists the replicas in a different order.
@@ -88,12 +83,21 @@ func (d *draft) chooseMoves(goal placement.Goal) *Repair {
 			result.Running[i].Replicas = target
 		}
 	}
-	return &Repair{Result: result, Cluster: d.lastSurvey.cluster}
+	if d.err != nil {
+		return nil, nil, d.err
+	}
+
+	repair = &Repair{Result: result, Cluster: survey.cluster}
+	return repair, repair.explainSkipped(goal, survey.unparsableTopics()), nil
 }
 
-// planRepair plans a repair's moves like any other reassignment. It returns a new plan, which takes only its title
-// from the draft.
-func (d *draft) planRepair(repair *Repair, skipReasons []string, via string) (*Plan, error) {
+// isKnownUnableToLead reports whether kstate has queried the brokers, and found a reason why this one must not lead.
+func (p *Planner) isKnownUnableToLead(broker int32) bool {
+	return p.queried != nil && p.queried.MayLead(broker).Objection() != ""
+}
+
+// planRepair plans a repair's moves like any other reassignment. It returns that new plan under the draft's title.
+func (d *draft) planRepair(repair *Repair, skipReasons []string, via changeRoute) (*Plan, error) {
 	if via == viaTool && !repair.ToolUsesBootstrapServer() {
 		via = viaZooKeeper // kafka-reassign-partitions.sh will write the znode
 	}
@@ -101,40 +105,41 @@ func (d *draft) planRepair(repair *Repair, skipReasons []string, via string) (*P
 	if err != nil {
 		return nil, err
 	}
-
 	plan.What = d.plan.What
 	plan.reportSkipped(skipReasons)
-	plan.attachRepair(repair)
+
+	if plan.isUnderWay() {
+		// The same moves were requested earlier, and the controller has yet to start them. The plan only waits.
+		plan.followMoves(slices.Concat(repair.Moves, repair.Running))
+		return plan, nil
+	}
+
+	plan.reassignment.repair = repair
+	plan.Expect = slices.Insert(plan.Expect, 0, command.Expectation{Text: copySummary(plan.reassignment.copies)})
+	plan.alsoWaitForRunningMoves(repair)
+	plan.checkMovesStillApply(repair)
 	return plan, nil
 }
 
-// attachRepair turns the plan for repair.Moves into that of the whole repair, which also waits for repair.Running.
-func (p *Plan) attachRepair(repair *Repair) {
-	allMoves := slices.Concat(repair.Moves, repair.Running)
-	if UnderWay(&p.Plan) {
-		// The same moves were requested earlier, and the controller has yet to start them. The plan only waits.
-		p.followMoves(allMoves)
+// alsoWaitForRunningMoves makes a plan that waits for repair.Moves wait for repair.Running too.
+func (p *Plan) alsoWaitForRunningMoves(repair *Repair) {
+	waitsForMoves := p.newFollower != nil
+	if !waitsForMoves || len(repair.Running) == 0 {
 		return
 	}
 
-	p.reassignment.repair = repair
-	p.Expect = slices.Insert(p.Expect, 0, command.Expectation{Text: copySummary(p.reassignment.copies)})
-
-	waitsForMoves := p.newFollower != nil
-	if waitsForMoves && len(repair.Running) > 0 {
-		p.Outcome += fmt.Sprintf(" It will also wait for %s.", text.Plural(len(repair.Running), "running reassignment"))
-		p.Notes = append(p.Notes, describeRunningMoves(repair.Running))
-		p.followMoves(allMoves)
-	}
-
-	if p.Refused() == "" {
-		p.checkMovesStillApply(repair)
-	}
+	p.Outcome += fmt.Sprintf(" It will also wait for %s.", text.Plural(len(repair.Running), "running reassignment"))
+	p.Notes = append(p.Notes, describeRunningMoves(repair.Running))
+	p.followMoves(slices.Concat(repair.Moves, repair.Running))
 }
 
 // checkMovesStillApply refuses the plan unless the partitions still have the replicas that the moves
 // were chosen for. The plan has read the topics again since that choice.
 func (p *Plan) checkMovesStillApply(repair *Repair) {
+	if p.Refused() != "" {
+		return
+	}
+
 	const checkName = "the cluster has not changed since the plan"
 	for _, move := range repair.Moves {
 		tp := move.TopicPartition
@@ -147,9 +152,9 @@ func (p *Plan) checkMovesStillApply(repair *Repair) {
 	}
 }
 
-// planRepairWithoutMoves completes the plan of a repair that has nothing to start. The plan waits for
+// planNoMoves completes the plan of a repair that has nothing to start. The plan waits for
 // running moves, is refused, or says why there is nothing to do.
-func (d *draft) planRepairWithoutMoves(repair *Repair, goal placement.Goal, skipReasons []string) {
+func (d *draft) planNoMoves(repair *Repair, goal placement.Goal, skipReasons []string) {
 	if !d.checkNoQueuedMoves(goal.Topic) {
 		return
 	}

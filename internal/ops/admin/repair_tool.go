@@ -9,49 +9,62 @@ import (
 // kstate or with Kafka's tool, kafka-reassign-partitions.sh. Only the tool will do if kstate may not write a throttle,
 // or if the repair is too large for a znode. This file plans such a repair, and works out how to run the tool.
 
-// RepairForLater is like Repair, but the plan is only saved. It sets no throttle, but works out the config edits
-// that Planner.Throttle would take (see Operation.ThrottleEdits).
+// RepairForLater prepares a repair that the operator only wants to save. It writes no throttle, but
+// Operation.ThrottleEdits lists the config edits that one would need.
 func (a *Administrator) RepairForLater(goal placement.Goal) (*Operation, error) {
-	return a.prepareRequest(func(p *Planner, via string) (*Plan, error) { return p.repairForLater(goal, via) })
+	return a.prepareRequest(func(p *Planner, via changeRoute) (*Plan, error) { return p.repairForLater(goal, via) })
 }
 
-// repairForLater plans a repair that is only saved, and sets its NeedsTool field.
-func (p *Planner) repairForLater(goal placement.Goal, via string) (*Plan, error) {
-	plan, needsTool, err := p.repairByKstateOrTool(goal, via)
+// repairForLater plans a repair that is only saved, and decides whether it needs the tool.
+func (p *Planner) repairForLater(goal placement.Goal, via changeRoute) (*Plan, error) {
+	// Prefer kstate's own plan, because only that shows what kstate would write or send.
+	plan, err := p.Repair(goal, via)
 	if err != nil {
 		return nil, err
 	}
+
+	// If the moves were refused only because no znode can express them, kstate can send a request when the time comes.
+	isRefused := plan.Refused() != ""
+	onlyNeedsRequest := plan.changeNeedingRequest != ""
+	kstateCanStart := !isRefused || onlyNeedsRequest
+
+	// The reason for a refusal may not apply to the tool.
+	if isRefused {
+		if plan, err = p.Repair(goal, viaTool); err != nil {
+			return nil, err
+		}
+	}
+
 	repair := plan.reassignment.repair // nil if there is nothing to start
 	if plan.Refused() != "" || repair == nil {
 		return plan, nil
 	}
 
-	// Work out the throttle, without planning its writes.
-	d := &draft{planner: p, plan: plan}
-	moves := d.runningAndPlannedMoves()
-	if copiesData := len(plan.reassignment.copies) > 0; copiesData {
-		configs, edits := d.rateEdits(moves, p.Throttle)
-		plan.throttle.rate = p.Throttle
-		plan.throttle.edits = edits
-		plan.Outcome += " " + d.describeCopying(moves, p.Throttle)
-		needsTool = needsTool || d.whyEditsDenied(configs, edits) != ""
-	}
-	repair.NeedsTool = needsTool
-	return plan, d.err
+	configs, err := p.previewThrottle(plan)
+	repair.NeedsTool = !kstateCanStart || p.mayNotWriteThrottle(plan, configs)
+	return plan, err
 }
 
-// repairByKstateOrTool plans a repair as a dry run would, because scripts read that plan's writes or its request.
-// If that plan is refused, it plans for the tool instead, to which the reason may not apply.
-func (p *Planner) repairByKstateOrTool(goal placement.Goal, via string) (plan *Plan, needsTool bool, err error) {
-	plan, err = p.Repair(goal, via)
-	if err != nil || plan.Refused() == "" {
-		return plan, false, err
+// previewThrottle adds the throttle's config edits and the duration of the copy to a finished plan, without planning
+// any writes. It returns the configs that the edits apply to, or nil if the plan copies nothing.
+func (p *Planner) previewThrottle(plan *Plan) (*configZnodes, error) {
+	d := &draft{planner: p, plan: plan}
+	moves, cluster := d.runningAndPlannedMoves()
+	if len(plan.reassignment.copies) == 0 {
+		return nil, d.err
 	}
 
-	// If the moves only need a request to the brokers instead of a znode, kstate can send that when the time comes.
-	kstateCanRequest := plan.changeNeedingRequest != ""
-	plan, err = p.Repair(goal, viaTool)
-	return plan, !kstateCanRequest, err
+	configs, edits := p.rateEdits(cluster, moves, p.Throttle)
+	plan.throttle.rate = p.Throttle
+	plan.throttle.edits = edits
+	plan.Outcome += " " + d.describeCopying(moves, p.Throttle)
+	return configs, d.err
+}
+
+// mayNotWriteThrottle reports whether the plan needs a throttle, but ZooKeeper's ACLs deny kstate its edits.
+func (p *Planner) mayNotWriteThrottle(plan *Plan, configs *configZnodes) bool {
+	copiesData := len(plan.reassignment.copies) > 0
+	return copiesData && p.whyEditsDenied(configs, plan.throttle.edits) != ""
 }
 
 // ToolUsesBootstrapServer reports whether kafka-reassign-partitions should be run with --bootstrap-server.

@@ -70,6 +70,11 @@ func (d *draft) survey(topics []string, needsState func(model.TopicPartition) bo
 // surveyAll surveys the whole cluster.
 func (d *draft) surveyAll() leaders.Cluster { return d.survey(nil, nil) }
 
+// surveyEveryTopic surveys all topics, but reads the states of only the partitions that needsState selects.
+func (d *draft) surveyEveryTopic(needsState func(model.TopicPartition) bool) surveyResult {
+	return d.surveyZnodes(nil, needsState)
+}
+
 // surveyWholeTopics surveys the given topics with all their partitions.
 func (d *draft) surveyWholeTopics(topics []string) leaders.Cluster { return d.survey(topics, nil) }
 

@@ -16,15 +16,19 @@ import (
 
 // throttleDetails describes what a plan does to throttles.
 type throttleDetails struct {
-	rate          throttle.Rate // 0 unless the plan sets a throttle
-	edits         []throttle.Edit
-	steps         []*Plan        // the transactions that make the edits, before anything else is written or sent
-	cluster       *state.Cluster // what the edits were planned from
-	isDenied      bool           // ZooKeeper's ACLs don't let kstate make the edits
-	replacedRates []string       // the old rates that the edits overwrite, such as "10 MB/s on broker 1"
+	// The change that the plan makes before anything else is written or sent.
+	rate    throttle.Rate // 0 unless the plan sets a throttle
+	edits   []throttle.Edit
+	steps   []*Plan        // the transactions that make the edits
+	cluster *state.Cluster // what the edits were planned from
 
-	cleansUp        bool     // the plan promises to remove the throttle of its partitions once they have moved
-	throttledTopics []string // the topics that stay throttled unless kstate does so
+	// What the operator must know about that change.
+	isDenied      bool     // ZooKeeper's ACLs don't let kstate make the edits
+	replacedRates []string // the old rates that the edits overwrite, such as "10 MB/s on broker 1"
+
+	// What happens once the reassignments have ended.
+	throttledTopics []string // the topics whose throttle somebody will have to remove
+	cleansUp        bool     // kstate will remove the throttle of the plan's partitions
 }
 
 // SetThrottle prepares an operation that sets the rate of all running reassignments.
@@ -34,66 +38,75 @@ func (a *Administrator) SetThrottle(rate throttle.Rate) (*Operation, error) {
 
 // SetThrottle plans to set the rate of all running reassignments.
 func (p *Planner) SetThrottle(rate throttle.Rate) (*Plan, error) {
-	d := p.newDraft("throttle the running reassignments to "+rate.String(), "")
-	moves := d.surveyMoves()
-	if d.refused() {
-		return d.finish()
+	d := p.newDraft("throttle the running reassignments to "+rate.String(), "" /* confirmWord */)
+	running, cluster := d.surveyMoves()
+	if !d.refused() {
+		d.planRateOfRunningMoves(cluster, running, rate)
 	}
-	if len(moves) == 0 {
-		d.plan.Nothing = "no partition is being reassigned"
-		return d.finish()
-	}
-
-	d.plan.Topics = moves.Topics()
-	d.planRate(moves, rate)
-	if len(d.plan.throttle.edits) == 0 {
-		d.plan.Nothing = "the running reassignments already have this throttle"
-		return d.finish()
-	}
-
-	d.plan.Outcome = fmt.Sprintf("This will throttle %s. %s",
-		text.Plural(len(moves), "running reassignment"), d.describeCopying(moves, rate))
-	d.plan.throttle.throttledTopics = moves.Topics()
 	return d.finish()
 }
 
-// surveyMoves reads the cluster into d.lastSurvey, and returns its running and requested reassignments.
-func (d *draft) surveyMoves() throttle.Moves {
+// planRateOfRunningMoves completes the plan for SetThrottle, or gives the reason why it has nothing to do.
+func (d *draft) planRateOfRunningMoves(cluster *state.Cluster, running throttle.Moves, rate throttle.Rate) {
+	if len(running) == 0 {
+		d.plan.Nothing = "no partition is being reassigned"
+		return
+	}
+
+	d.plan.Topics = running.Topics()
+	d.planRate(cluster, running, rate)
+	if len(d.plan.throttle.edits) == 0 {
+		d.plan.Nothing = "the running reassignments already have this throttle"
+		return
+	}
+
+	d.plan.Outcome = fmt.Sprintf("This will throttle %s. %s",
+		text.Plural(len(running), "running reassignment"), d.describeCopying(running, rate))
+	d.plan.throttle.throttledTopics = running.Topics()
+}
+
+// surveyMoves returns the running and requested reassignments, and the cluster state in which it found them.
+func (d *draft) surveyMoves() (throttle.Moves, *state.Cluster) {
 	// Before Kafka 2.4, the topic's znode doesn't show which replicas are new, but the partition's state does. Read
 	// the states of the partitions in /admin/reassign_partitions.
 	requested := d.requestedMoves()
 	isRequested := func(tp model.TopicPartition) bool { return requested[tp] != nil }
-	v := d.survey(nil, isRequested).View
-	return throttle.Running(v, requested)
+	cluster := d.surveyEveryTopic(isRequested).cluster
+	return throttle.Running(cluster.View(), requested), cluster
 }
 
 // runningAndPlannedMoves is like surveyMoves, but includes the reassignments that the plan starts.
-func (d *draft) runningAndPlannedMoves() throttle.Moves {
-	moves := d.surveyMoves()
+func (d *draft) runningAndPlannedMoves() (throttle.Moves, *state.Cluster) {
+	moves, cluster := d.surveyMoves()
 	for _, tp := range d.plan.reassignment.partitions {
 		if planned, isPlanned := d.plan.effects.partitions[tp]; isPlanned {
-			moves.Add(tp, d.lastSurvey.cluster.View().Assignment(tp), planned.to)
+			moves.Add(tp, cluster.View().Assignment(tp), planned.to)
 		}
 	}
-	return moves
+	return moves, cluster
 }
 
-// planRate plans to throttle the moves to rate. The moves must come from the draft's last survey.
-func (d *draft) planRate(moves throttle.Moves, rate throttle.Rate) {
-	configs, edits := d.rateEdits(moves, rate)
+// planRate plans to throttle the moves to rate.
+func (d *draft) planRate(cluster *state.Cluster, moves throttle.Moves, rate throttle.Rate) {
+	configs, edits := d.planner.rateEdits(cluster, moves, rate)
 	d.plan.throttle.rate = rate
-	d.planEdits(configs, edits)
-	d.warnOfOverwrittenThrottle(configs, moves, rate)
+	d.planEdits(cluster, configs, edits)
+
+	d.warnOfOverwrittenRates(configs, rate)
+	d.addNoteOnUnthrottledPartitions(configs, moves)
 	d.warnOfLowRate(moves, rate)
 }
 
 // rateEdits reads the configs of the moves' topics and brokers, and returns them with the edits that throttle the
-// moves. It skips the brokers that the last survey found down, because they may never return.
-func (d *draft) rateEdits(moves throttle.Moves, rate throttle.Rate) (*configZnodes, []throttle.Edit) {
-	v := d.lastSurvey.cluster.View()
-	liveBrokers := slices.DeleteFunc(moves.Brokers(), func(id int32) bool { return !v.IsLive(id) })
-	configs := d.readConfigs(moves.Topics(), liveBrokers)
-	return configs, configs.Set(moves, liveBrokers, rate)
+// moves. It skips the brokers that are down, because they may never return.
+func (p *Planner) rateEdits(
+	cluster *state.Cluster, moves throttle.Moves, rate throttle.Rate,
+) (configs *configZnodes, edits []throttle.Edit) {
+	isDown := func(id int32) bool { return !cluster.View().IsLive(id) }
+	liveBrokers := slices.DeleteFunc(moves.Brokers(), isDown)
+	configs = p.readConfigs(moves.Topics(), liveBrokers)
+	edits = configs.Set(moves, liveBrokers, rate)
+	return configs, edits
 }
 
 // changedThrottle compares the plan that the operator confirmed with a fresh one, made right before the write. It

@@ -35,16 +35,16 @@ func (d *draft) planCleanUp(topics []string) {
 // one. It never fails or refuses the plan.
 func (d *draft) planCleanUpIfThrottled() {
 	p := d.plan
-	if onlyReordersReplicas := p.batches != nil; onlyReordersReplicas {
+	if p.isReorderOnly() {
 		return
 	}
-	topics := d.throttledTopicsOf(p.reassignment.partitions)
+	topics := d.planner.throttledTopicsOf(p.reassignment.partitions)
 	if len(topics) == 0 {
 		return
 	}
 
 	// A plan that only waits for earlier reassignments runs without confirmation, so it removes nothing.
-	if UnderWay(&p.Plan) {
+	if p.isUnderWay() {
 		p.throttle.throttledTopics = topics
 		return
 	}
@@ -53,11 +53,11 @@ func (d *draft) planCleanUpIfThrottled() {
 
 // throttledTopicsOf returns the topics whose config lists a replica of one of the partitions as throttled. It skips
 // configs that can't be read.
-func (d *draft) throttledTopicsOf(partitions []model.TopicPartition) (topics []string) {
-	configs := d.readConfigs(topicsOf(partitions), nil)
+func (p *Planner) throttledTopicsOf(partitions []model.TopicPartition) (topics []string) {
+	configs := p.readConfigs(topicsOf(partitions), nil /* brokers */)
 
 	// These are the topics that a removal would edit if no reassignment were running.
-	for _, edit := range configs.RemovePartitions(partitions, nil) {
+	for _, edit := range configs.RemovePartitions(partitions, throttle.Moves{}) {
 		topics = append(topics, edit.Name)
 	}
 	return topics
@@ -75,8 +75,7 @@ func (c *Operation) cleanUpThrottle(movesHaveEnded bool) {
 		c.cleanUp = c.removeThrottle()
 	default:
 		// Read the configs again, because somebody may have set a throttle since the plan was made.
-		d := &draft{planner: c.admin.Planner, plan: p}
-		c.cleanUp.ThrottledTopics = d.throttledTopicsOf(p.reassignment.partitions)
+		c.cleanUp.ThrottledTopics = c.admin.Planner.throttledTopicsOf(p.reassignment.partitions)
 	}
 }
 
@@ -104,34 +103,47 @@ func (c *Operation) tryRemovingThrottle() (ThrottleCleanUp, error) {
 	if err := syncZooKeeper(a.Ctx, a.Conn); err != nil { // the ZooKeeper server may lag behind its leader
 		return ThrottleCleanUp{}, err
 	}
+	removal, stillThrottled, err := a.Planner.planRemovalAfter(c.plan)
+	if err != nil {
+		return ThrottleCleanUp{}, err
+	}
+	if _, err := a.writeThrottle(a.Ctx, removal); err != nil {
+		return ThrottleCleanUp{}, err
+	}
+	return ThrottleCleanUp{Removed: nameRemovedThrottles(removal.throttle.edits), ThrottledTopics: stillThrottled}, nil
+}
 
-	d := a.Planner.newDraft("remove the throttle after: "+c.plan.What, "")
-	d.plan.Number = c.plan.Number // the removal is part of the same operation
+// planRemovalAfter plans to remove the throttle of an executed plan's partitions. It also returns the topics that
+// will stay throttled. The operator isn't shown the new plan, so its refusal is returned as an error.
+func (p *Planner) planRemovalAfter(executed *Plan) (removal *Plan, stillThrottled []string, err error) {
+	d := p.newDraft("remove the throttle after: "+executed.What, "" /* confirmWord */)
+	d.plan.Number = executed.Number // the removal is part of the same operation
 	configs := d.readAllConfigs()
-	running := d.surveyMoves()
-	d.checkConfigsUsable(configs, topicConfigPaths(c.plan.throttle.throttledTopics))
+	running, cluster := d.surveyMoves()
+	d.checkConfigsUsable(configs, topicConfigPaths(executed.throttle.throttledTopics))
 
-	partitions := c.plan.reassignment.partitions
+	partitions := executed.reassignment.partitions
 	edits := configs.RemovePartitions(partitions, running)
 	edits = append(edits, d.rateRemovals(configs, edits)...)
-	d.planEdits(configs, edits)
+	d.planEdits(cluster, configs, edits)
 	if d.err != nil {
-		return ThrottleCleanUp{}, d.err
+		return nil, nil, d.err
 	}
 	if why := d.plan.Refused(); why != "" {
-		return ThrottleCleanUp{}, errors.New(why)
-	}
-
-	if _, err := a.writeThrottle(a.Ctx, d.plan); err != nil {
-		return ThrottleCleanUp{}, err
+		return nil, nil, errors.New(why)
 	}
 
 	// Some partitions may still be moving if the controller accepted only part of a cancellation or a request.
-	hasEnded := func(tp model.TopicPartition) bool { return !running.Has(tp) }
-	unfinished := slices.DeleteFunc(slices.Clone(partitions), hasEnded)
-	stillThrottled := slices.Concat(topicsOf(unfinished), topicsWithLeftoverThrottle(configs, edits, running))
+	stillThrottled = slices.Concat(
+		topicsStillMoving(partitions, running), topicsWithLeftoverThrottle(configs, edits, running))
 	slices.Sort(stillThrottled)
-	return ThrottleCleanUp{Removed: nameRemovedThrottles(edits), ThrottledTopics: stillThrottled}, nil
+	return d.plan, stillThrottled, nil
+}
+
+// topicsStillMoving returns the topics in which one of the partitions is still being reassigned.
+func topicsStillMoving(partitions []model.TopicPartition, running throttle.Moves) []string {
+	hasEnded := func(tp model.TopicPartition) bool { return !running.Has(tp) }
+	return topicsOf(slices.DeleteFunc(slices.Clone(partitions), hasEnded))
 }
 
 // topicsWithLeftoverThrottle returns the topics that list throttled replicas after the edits, although none of their

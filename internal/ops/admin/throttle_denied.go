@@ -17,10 +17,10 @@ import (
 // what the operator needs to make the same edits through the brokers, with Kafka's tools.
 
 // whyEditsDenied says why kstate may not make the edits, or returns "" if no ACL shows that.
-func (d *draft) whyEditsDenied(configs *configZnodes, edits []throttle.Edit) string {
-	settings := &d.planner.Settings
+func (p *Planner) whyEditsDenied(configs *configZnodes, edits []throttle.Edit) string {
+	settings := &p.Settings
 	whyDenied := func(verb, path string) string {
-		acl, _ := d.planner.Source.Grants(context.Background(), path) // an unreadable ACL proves nothing
+		acl, _ := p.Source.Grants(context.Background(), path) // an unreadable ACL proves nothing
 		return settings.explainDenial(acl, verb)
 	}
 
@@ -33,7 +33,7 @@ func (d *draft) whyEditsDenied(configs *configZnodes, edits []throttle.Edit) str
 	sameType := func(a, b throttle.Edit) bool { return a.EntityType == b.EntityType }
 	for _, edit := range slices.CompactFunc(slices.Clone(edits), sameType) {
 		path := edit.Path()
-		if configs.unusable[path].readError == model.CodeNoAuth {
+		if configs.unreadable[path] == model.CodeNoAuth {
 			return fmt.Sprintf("kstate may not read %s. %s", path, howToLogIn(nil, settings.IsAuthenticated))
 		}
 		if why := whyDenied("write", path); why != "" {

@@ -121,12 +121,6 @@ func sumReplicationLoad(
 	return sum
 }
 
-// warnOfOverwrittenThrottle tells the operator which parts of an existing throttle the new one overwrites.
-func (d *draft) warnOfOverwrittenThrottle(configs *configZnodes, moves throttle.Moves, rate throttle.Rate) {
-	d.warnOfOverwrittenRates(configs, rate)
-	d.addNoteOnUnthrottledPartitions(configs, moves)
-}
-
 // warnOfOverwrittenRates adds a warning for each existing rate that differs from newRate. It also
 // records these rates in the plan, so that changedThrottle notices one that is set after the
 // operator has seen the plan.

@@ -3,6 +3,7 @@ package admin
 import (
 	"slices"
 
+	"kstate/internal/cluster/state"
 	"kstate/internal/config/throttle"
 	"kstate/internal/util/text"
 	"kstate/model/znode"
@@ -12,62 +13,91 @@ import (
 // topic's config, and the rate in each broker's config. All topics share the rates, so these are removed only once no
 // topic has a throttled replica left.
 
-// RemoveThrottle prepares an operation that removes the throttle of a topic, or of all topics if topic is empty.
+// RemoveThrottle prepares an operation that removes the throttle of a topic, or of everyTopic.
 func (a *Administrator) RemoveThrottle(topic string) (*Operation, error) {
 	return a.Prepare(func(p *Planner) (*Plan, error) { return p.RemoveThrottle(topic) })
 }
 
-// RemoveThrottle plans to remove the throttle of a topic, or of all topics if topic is empty. Partitions that are
-// being reassigned stay throttled.
+// RemoveThrottle plans to remove the throttle of a topic, or of everyTopic. Partitions that are being reassigned
+// stay throttled.
 func (p *Planner) RemoveThrottle(topic string) (*Plan, error) {
-	d := p.newDraft("remove the throttle of all topics", topic)
-	topics := d.children(znode.TopicsPath)
-	isForAllTopics := topic == ""
-	if !isForAllTopics {
-		d.plan.What = "remove the throttle of topic " + topic
-		topics = []string{topic}
-		d.readExistingTopic(topic)
-	}
+	d := p.newDraft(throttleRemovalTitle(topic), topic)
+	allTopics := d.children(znode.TopicsPath)
+	d.checkScopeExists(topic)
 	if d.refused() {
 		return d.finish()
 	}
 
 	configs := d.readAllConfigs()
-	running := d.surveyMoves()
-	d.checkConfigsUsable(configs, topicConfigPaths(topics))
-	topicEdits := configs.RemoveTopics(topics, running)
-
-	// Refuse if running reassignments need all that there is to remove.
-	isOutOfScope := func(name string) bool { return !isForAllTopics && name != topic }
-	stillThrottled := slices.DeleteFunc(configs.ThrottledAfter(topicEdits), isOutOfScope)
-	if len(topicEdits) == 0 && len(stillThrottled) > 0 {
-		const checkName = "a throttle is left over"
-		d.refuse(checkName, "the throttle of %s belongs to running reassignments. "+
-			"To speed them up, pass a higher rate to --throttle", text.FirstOf(stillThrottled, maxListed, ", "))
+	running, cluster := d.surveyMoves()
+	var removal throttleRemoval
+	if topic == everyTopic {
+		removal = d.removalFromAllTopics(configs, allTopics, running)
+	} else {
+		removal = d.removalFromTopic(configs, topic, running)
 	}
-
-	// A command for one topic leaves the brokers alone if that topic has nothing to remove.
-	var brokerEdits []throttle.Edit
-	if isForAllTopics || len(topicEdits) > 0 {
-		brokerEdits = d.rateRemovals(configs, topicEdits)
-	}
-
-	if !d.refused() {
-		d.planThrottleRemoval(configs, slices.Concat(topicEdits, brokerEdits), stillThrottled)
-	}
+	d.planThrottleRemoval(cluster, configs, removal)
 	return d.finish()
 }
 
-// planThrottleRemoval plans and describes the edits that remove a throttle.
-func (d *draft) planThrottleRemoval(configs *configZnodes, edits []throttle.Edit, stillThrottled []string) {
-	if len(edits) == 0 {
+func throttleRemovalTitle(topic string) string {
+	if topic == everyTopic {
+		return "remove the throttle of all topics"
+	}
+	return "remove the throttle of topic " + topic
+}
+
+// A throttleRemoval says what can be removed of the throttles that the operator has named, and what must stay.
+type throttleRemoval struct {
+	edits          []throttle.Edit
+	stillThrottled []string // the topics in which running reassignments keep their throttle
+}
+
+// removalFromAllTopics returns the removal for the whole cluster. It includes rates that no topic uses any more.
+func (d *draft) removalFromAllTopics(configs *configZnodes, topics []string, running throttle.Moves) throttleRemoval {
+	d.checkConfigsUsable(configs, topicConfigPaths(topics))
+	topicEdits := configs.RemoveTopics(topics, running)
+	return throttleRemoval{
+		edits:          slices.Concat(topicEdits, d.rateRemovals(configs, topicEdits)),
+		stillThrottled: configs.ThrottledAfter(topicEdits),
+	}
+}
+
+// removalFromTopic returns the removal for one topic. It leaves the rates alone if that topic has nothing to remove.
+func (d *draft) removalFromTopic(configs *configZnodes, topic string, running throttle.Moves) throttleRemoval {
+	topics := []string{topic}
+	d.checkConfigsUsable(configs, topicConfigPaths(topics))
+	topicEdits := configs.RemoveTopics(topics, running)
+
+	var removal throttleRemoval
+	if len(topicEdits) > 0 {
+		removal.edits = slices.Concat(topicEdits, d.rateRemovals(configs, topicEdits))
+	}
+	if slices.Contains(configs.ThrottledAfter(topicEdits), topic) {
+		removal.stillThrottled = topics
+	}
+	return removal
+}
+
+// planThrottleRemoval plans and describes a removal. It refuses the plan if there is a throttle, but running
+// reassignments still need all of it.
+func (d *draft) planThrottleRemoval(cluster *state.Cluster, configs *configZnodes, removal throttleRemoval) {
+	if len(removal.edits) == 0 && len(removal.stillThrottled) > 0 {
+		const checkName = "a throttle is left over"
+		d.refuse(checkName, "the throttle of %s belongs to running reassignments. "+
+			"To speed them up, pass a higher rate to --throttle", text.FirstOf(removal.stillThrottled, maxListed, ", "))
+	}
+	if d.refused() {
+		return
+	}
+	if len(removal.edits) == 0 {
 		d.plan.Nothing = "there is no throttle to remove"
 		return
 	}
 
-	d.planEdits(configs, edits)
-	d.describeThrottleRemoval(configs, edits, stillThrottled)
-	for _, edit := range edits {
+	d.planEdits(cluster, configs, removal.edits)
+	d.describeThrottleRemoval(configs, removal.edits, removal.stillThrottled)
+	for _, edit := range removal.edits {
 		if edit.IsForTopic() {
 			d.plan.Topics = append(d.plan.Topics, edit.Name)
 		}

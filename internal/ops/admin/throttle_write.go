@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"kstate/internal/cluster/state"
 	"kstate/internal/config/throttle"
 	"kstate/model"
 	"kstate/model/command"
@@ -18,61 +19,67 @@ import (
 // maxThrottleBytes is the size at which a step takes no more edits. It leaves room for the last config to be large.
 const maxThrottleBytes = maxTransactionBytes / 4
 
+// configNotificationPrefix is the path with which a change notification is created. ZooKeeper appends a number.
+var configNotificationPrefix = znode.ConfigChangePath("")
+
 // planEdits plans the transactions that make the edits, or refuses the plan if kstate can't make them.
 // Kafka: AdminZkClient.changeEntityConfig.
-func (d *draft) planEdits(configs *configZnodes, edits []throttle.Edit) {
+func (d *draft) planEdits(cluster *state.Cluster, configs *configZnodes, edits []throttle.Edit) {
 	d.plan.throttle.edits = edits
-	d.plan.throttle.cluster = d.lastSurvey.cluster
+	d.plan.throttle.cluster = cluster
 	if len(edits) == 0 {
 		return
 	}
 
-	if why := d.whyEditsDenied(configs, edits); why != "" {
+	if why := d.planner.whyEditsDenied(configs, edits); why != "" {
 		d.plan.throttle.isDenied = true
 		d.refuse(configsWritableCheck, "a throttle is written to ZooKeeper, but %s", why)
 		return
 	}
-	var paths []string
-	for _, edit := range edits {
-		paths = append(paths, edit.Path())
-	}
-	d.checkConfigsUsable(configs, paths)
-
+	d.checkConfigsUsable(configs, pathsOfEdits(edits))
 	if len(d.plan.Writes) == 0 { // a plan with other writes already has this note
 		d.addNoteOnBypassedAuthorization()
 	}
 
-	remaining := edits
-	for len(remaining) > 0 && !d.refused() {
-		step := d.newThrottleStep()
-		for len(remaining) > 0 && transactionBytes(step.plan) < maxThrottleBytes {
-			edit := remaining[0]
-			remaining = remaining[1:]
-			step.editConfig(configs.znodes[edit.Path()], edit)
-		}
-		step.requireSameEpoch()
-		step.checkTransactionSize(adviceSplitChange)
+	for len(edits) > 0 && !d.refused() {
+		step, editCount, err := d.planThrottleStep(configs, edits)
+		d.err = err
 		d.addThrottleStep(step)
+		edits = edits[editCount:]
 	}
 }
 
-// newThrottleStep begins the plan of one transaction of a throttle.
-func (d *draft) newThrottleStep() *draft {
-	plan := &Plan{}
-	plan.Source = d.plan.Source
-	plan.ClusterID = d.plan.ClusterID
-	plan.isLaterStep = len(d.plan.throttle.steps) > 0
-
-	step := &draft{planner: d.planner, plan: plan}
-	step.checkController()
-	step.createParents(znode.ConfigChangePath(""))
-	return step
+func pathsOfEdits(edits []throttle.Edit) (paths []string) {
+	for _, edit := range edits {
+		paths = append(paths, edit.Path())
+	}
+	return paths
 }
 
-// editConfig plans the new data of a config znode. The same transaction creates a change notification, without which
-// a running broker would not see the edit.
+// planThrottleStep plans one transaction with as many of the first edits as fit, and returns their number.
+func (d *draft) planThrottleStep(configs *configZnodes, edits []throttle.Edit) (step *Plan, editCount int, err error) {
+	step = &Plan{}
+	step.Source = d.plan.Source
+	step.ClusterID = d.plan.ClusterID
+	step.isLaterStep = len(d.plan.throttle.steps) > 0
+
+	stepDraft := &draft{planner: d.planner, plan: step}
+	stepDraft.checkController()
+	stepDraft.createParents(configNotificationPrefix)
+	for editCount < len(edits) && transactionBytes(step) < maxThrottleBytes {
+		edit := edits[editCount]
+		stepDraft.editConfig(configs.znodes[edit.Path()], edit)
+		stepDraft.createConfigNotification(edit)
+		editCount++
+	}
+	stepDraft.requireSameEpoch()
+	stepDraft.checkTransactionSize(adviceSplitChange)
+	return step, editCount, stepDraft.err
+}
+
+// editConfig plans the new data of a config znode.
 func (d *draft) editConfig(before model.Znode, edit throttle.Edit) {
-	old, _ := znode.DecodeConfig(before.Path, before.Data) // configZnodes.add has checked it
+	old, _ := znode.DecodeConfig(before.Path, before.Data) // checkConfigsUsable has rejected an invalid one
 	data := znode.EncodeConfig(edit.Apply(old))
 	if before.Missing {
 		d.createParents(before.Path)
@@ -80,28 +87,27 @@ func (d *draft) editConfig(before model.Znode, edit throttle.Edit) {
 	} else {
 		d.setKeepingForeignFields(before, data)
 	}
+}
 
-	d.create(znode.ConfigChangePath(""), znode.EncodeConfigChange(edit.EntityType+"/"+edit.Name))
-	notification := &d.plan.Writes[len(d.plan.Writes)-1]
-	notification.Op.Sequential = true
+// createConfigNotification plans the sequential znode without which a running broker would not see an edit.
+func (d *draft) createConfigNotification(edit throttle.Edit) {
+	d.create(configNotificationPrefix, znode.EncodeConfigChange(edit.EntityType+"/"+edit.Name))
+	d.plan.Writes[len(d.plan.Writes)-1].Op.Sequential = true
 }
 
 // addThrottleStep adds a transaction to the plan, along with its refusal and its warnings.
-func (d *draft) addThrottleStep(step *draft) {
-	if d.err == nil {
-		d.err = step.err
-	}
-	if why := step.plan.Refused(); why != "" {
+func (d *draft) addThrottleStep(step *Plan) {
+	if why := step.Refused(); why != "" {
 		d.refuse(configsWritableCheck, "%s", why)
 	}
-	for _, warning := range step.plan.Warnings {
+	for _, warning := range step.Warnings {
 		d.warnOnce("%s", warning.Text)
 	}
 
-	d.plan.throttle.steps = append(d.plan.throttle.steps, step.plan)
+	d.plan.throttle.steps = append(d.plan.throttle.steps, step)
 
-	// The operator sees ThrottleWrites, so mask the passwords in it.
-	for _, write := range step.plan.Writes {
+	// The operator sees a copy of the writes, in which passwords are masked.
+	for _, write := range step.Writes {
 		write.Op.Data = command.MaskedData(write.Op.Path, write.Op.Data)
 		write.Before.Data = command.MaskedData(write.Op.Path, write.Before.Data)
 		d.plan.ThrottleWrites = append(d.plan.ThrottleWrites, write)
@@ -115,8 +121,9 @@ func (p *Plan) throttleOps() (ops []model.Op) {
 		ops = append(ops, opsOf(step)...)
 	}
 	return slices.DeleteFunc(ops, func(op model.Op) bool {
-		isNotification := op.Sequential
-		return isNotification || op.Path == znode.ConfigChangesPath
+		isNotification := op.Path == configNotificationPrefix
+		isNotificationsParent := op.Path == znode.ConfigChangesPath
+		return isNotification || isNotificationsParent
 	})
 }
 
@@ -132,15 +139,13 @@ func (a *Administrator) writeThrottle(ctx context.Context, p *Plan) (mayBeWritte
 		title = fmt.Sprintf("set a throttle of %s to %s", p.throttle.rate, p.What)
 	}
 
-	for _, step := range p.throttle.steps {
+	for i, step := range p.throttle.steps {
 		step.Number = p.Number
 		step.What = title
-
-		err := Execute(ctx, a.Conn, step, a.Audit, a.reconnectTimeout)
-		mayBeWritten = mayBeWritten || mayHaveWritten(err)
-		if err != nil {
-			return mayBeWritten, wrapUnknownWriteError(err)
+		if err := Execute(ctx, a.Conn, step, a.Audit, a.reconnectTimeout); err != nil {
+			wroteEarlierStep := i > 0
+			return wroteEarlierStep || mayHaveWritten(err), wrapUnknownWriteError(err)
 		}
 	}
-	return mayBeWritten, nil
+	return len(p.throttle.steps) > 0, nil
 }
