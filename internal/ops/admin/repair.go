@@ -36,7 +36,7 @@ func (a *Administrator) Repair(goal placement.Goal) (*Operation, error) {
 
 // Repair returns the reassignment that kstate chose, or nil if the operation isn't a repair or has
 // nothing to reassign.
-func (c *Operation) Repair() *Repair { return c.plan.reassignment.repair }
+func (op *Operation) Repair() *Repair { return op.plan.reassignment.repair }
 
 // Repair plans a reassignment that achieves goal, skipping any partitions that can't be reassigned right now.
 func (p *Planner) Repair(goal placement.Goal, via changeRoute) (*Plan, error) {

@@ -22,7 +22,7 @@ type ThrottleCleanUp struct {
 }
 
 // ThrottleCleanUp returns what has become of the throttle. It is complete once Run has returned.
-func (c *Operation) ThrottleCleanUp() ThrottleCleanUp { return c.cleanUp }
+func (op *Operation) ThrottleCleanUp() ThrottleCleanUp { return op.cleanUp }
 
 // planCleanUp announces that kstate will remove the throttle of the plan's partitions from the given topics.
 func (d *draft) planCleanUp(topics []string) {
@@ -64,27 +64,27 @@ func (p *Planner) throttledTopicsOf(partitions []model.TopicPartition) (topics [
 }
 
 // cleanUpThrottle runs at the end of the operation. It removes the throttle if the reassignments have ended and the
-// plan has announced that. In any case, it records in c.cleanUp which topics are still throttled.
-func (c *Operation) cleanUpThrottle(movesHaveEnded bool) {
-	p := c.plan
-	isInterrupted := c.admin.Ctx.Err() != nil
+// plan has announced that. In any case, it records in op.cleanUp which topics are still throttled.
+func (op *Operation) cleanUpThrottle(movesHaveEnded bool) {
+	p := op.plan
+	isInterrupted := op.admin.Ctx.Err() != nil
 	switch {
 	case !movesHaveEnded || isInterrupted:
-		c.cleanUp.ThrottledTopics = p.throttle.throttledTopics
+		op.cleanUp.ThrottledTopics = p.throttle.throttledTopics
 	case p.throttle.cleansUp:
-		c.cleanUp = c.removeThrottle()
+		op.cleanUp = op.removeThrottle()
 	default:
 		// Read the configs again, because somebody may have set a throttle since the plan was made.
-		c.cleanUp.ThrottledTopics = c.admin.Planner.throttledTopicsOf(p.reassignment.partitions)
+		op.cleanUp.ThrottledTopics = op.admin.Planner.throttledTopicsOf(p.reassignment.partitions)
 	}
 }
 
 // removeThrottle removes the throttle of the operation's partitions, except for any that are being reassigned.
-func (c *Operation) removeThrottle() ThrottleCleanUp {
+func (op *Operation) removeThrottle() ThrottleCleanUp {
 	const maxAttempts = 3 // another command may be cleaning up at the same moment
 
 	for attempt := 1; ; attempt++ {
-		result, err := c.tryRemovingThrottle()
+		result, err := op.tryRemovingThrottle()
 		if err == nil {
 			return result
 		}
@@ -92,18 +92,18 @@ func (c *Operation) removeThrottle() ThrottleCleanUp {
 		failure, isWriteError := errors.AsType[*WriteError](err)
 		isConflict := isWriteError && failure.Code == model.CodeBadVersion
 		if !isConflict || attempt == maxAttempts {
-			return ThrottleCleanUp{Err: err, ThrottledTopics: c.plan.throttle.throttledTopics}
+			return ThrottleCleanUp{Err: err, ThrottledTopics: op.plan.throttle.throttledTopics}
 		}
 	}
 }
 
 // tryRemovingThrottle plans the removal from the current configs, and writes it.
-func (c *Operation) tryRemovingThrottle() (ThrottleCleanUp, error) {
-	a := c.admin
+func (op *Operation) tryRemovingThrottle() (ThrottleCleanUp, error) {
+	a := op.admin
 	if err := syncZooKeeper(a.Ctx, a.Conn); err != nil { // the ZooKeeper server may lag behind its leader
 		return ThrottleCleanUp{}, err
 	}
-	removal, stillThrottled, err := a.Planner.planRemovalAfter(c.plan)
+	removal, stillThrottled, err := a.Planner.planRemovalAfter(op.plan)
 	if err != nil {
 		return ThrottleCleanUp{}, err
 	}

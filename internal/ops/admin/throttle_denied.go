@@ -45,8 +45,8 @@ func (p *Planner) whyEditsDenied(configs *configZnodes, edits []throttle.Edit) s
 
 // IsThrottleDenied reports whether the operation has failed with err because kstate may not write its throttle.
 // Either the plan foresaw that, or ZooKeeper rejected the write.
-func (c *Operation) IsThrottleDenied(err error) bool {
-	if c.plan.throttle.isDenied {
+func (op *Operation) IsThrottleDenied(err error) bool {
+	if op.plan.throttle.isDenied {
 		return true
 	}
 
@@ -54,12 +54,12 @@ func (c *Operation) IsThrottleDenied(err error) bool {
 	if !isWriteError || failure.Code != model.CodeNoAuth {
 		return false
 	}
-	editsThrottle := len(c.plan.throttle.edits) > 0
+	editsThrottle := len(op.plan.throttle.edits) > 0
 	return editsThrottle && strings.HasPrefix(failure.Op.Path, znode.ConfigPath+"/")
 }
 
 // ThrottleEdits returns the plan's changes to the throttle, for an operator who makes them with Kafka's tools.
-func (c *Operation) ThrottleEdits() []throttle.Edit { return c.plan.throttle.edits }
+func (op *Operation) ThrottleEdits() []throttle.Edit { return op.plan.throttle.edits }
 
 // ThrottleCluster returns the cluster state from which the throttle was planned. It is for use after IsThrottleDenied.
-func (c *Operation) ThrottleCluster() *state.Cluster { return c.plan.throttle.cluster }
+func (op *Operation) ThrottleCluster() *state.Cluster { return op.plan.throttle.cluster }

@@ -28,17 +28,17 @@ func (p *Plan) isUnderWay() bool { return UnderWay(&p.Plan) }
 
 // followEarlierWork waits for the work of a plan that is UnderWay, and returns its last progress. If the options say
 // not to wait, there is neither progress nor an error. It writes nothing, so the audit log gets no record.
-func (c *Operation) followEarlierWork(opt *RunOptions) (*Progress, error) {
+func (op *Operation) followEarlierWork(opt *RunOptions) (*Progress, error) {
 	switch {
 	case !opt.waitsForOutcome():
 		opt.Report(Progress{State: "running", Text: notFollowedText})
 		return nil, nil
 	case opt.DryRun:
-		return unfinishedDryRun(c.plan.Nothing)
+		return unfinishedDryRun(op.plan.Nothing)
 	}
 
-	c.follower = c.plan.Follower()
-	return c.follow(opt, "requested earlier")
+	op.follower = op.plan.Follower()
+	return op.follow(opt, "requested earlier")
 }
 
 // unfinishedDryRun returns the results of a dry run that has found earlier work, which status describes. A dry run
