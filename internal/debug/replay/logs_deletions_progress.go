@@ -14,28 +14,28 @@ import (
 // the controller marks its topic as ineligible, and resumes when the obstacle is gone.
 //
 // For the summary, each unfinished deletion has a record of whether it is halted, why, and which
-// brokers it waits for. queueDeletion returns that record, and queues the topic if necessary.
+// brokers it waits for. recordPendingDeletion returns that record, and queues the topic if necessary.
 //
 // Each handler gets a line's text, and in m the submatches of the line's pattern in lineRules.
 // Kafka: TopicDeletionManager.
 
 // handleIneligibleTopics handles "List of topics ineligible for deletion: a,b". The list includes
 // every topic with an offline replica or a reassignment, even if its deletion wasn't requested.
-func (k *logCluster) handleIneligibleTopics(text string, m []string) {
+func (c *logCluster) handleIneligibleTopics(text string, m []string) {
 	ineligible := topicList(m[1])
 	if ineligible != "" {
-		k.remark(text)
+		c.remark(text)
 	}
 
 	// A topic that is being reassigned would be listed, so the reassignments of other topics are over.
 	listed := ineligible.set()
 	if ineligible.isComplete() {
-		k.triage.EndMoves(func(tp model.TopicPartition) bool { return !listed[tp.Topic] })
+		c.triage.EndMoves(func(tp model.TopicPartition) bool { return !listed[tp.Topic] })
 	}
 
 	for topic := range listed {
-		if k.IsQueued(topic) {
-			deletion := k.queueDeletion(topic)
+		if c.IsQueued(topic) {
+			deletion := c.recordPendingDeletion(topic)
 			deletion.Halted = true
 			deletion.Reason = "" // An earlier controller's reason may no longer hold.
 		}
@@ -50,28 +50,28 @@ var haltReasons = map[string]model.IneligibleReason{
 }
 
 // handleDeletionsHalted handles "Halted deletion of topics a,b due to offline replicas".
-func (k *logCluster) handleDeletionsHalted(text string, m []string) {
+func (c *logCluster) handleDeletionsHalted(text string, m []string) {
 	topics := topicList(m[1])
 	reason := haltReasons[m[2]]
-	k.remark(text)
+	c.remark(text)
 
 	for _, topic := range topics.names() {
-		deletion := k.queueDeletion(topic)
+		deletion := c.recordPendingDeletion(topic)
 		deletion.Halted = true
 		deletion.Reason = reason
 		if reason != "" {
-			k.MarkIneligible(topic, reason)
+			c.MarkIneligible(topic, reason)
 		}
 	}
 }
 
 // handleDeletionPostponed handles "Not retrying deletion of topic t", which may be the only sign
 // of a deletion requested before the log begins. The line doesn't say why the topic is ineligible.
-func (k *logCluster) handleDeletionPostponed(_ string, m []string) {
+func (c *logCluster) handleDeletionPostponed(_ string, m []string) {
 	topic := m[1]
-	k.remark(fmt.Sprintf("the deletion of %s is put off, because the topic is marked as ineligible: "+
+	c.remark(fmt.Sprintf("the deletion of %s is put off, because the topic is marked as ineligible: "+
 		"a replica is offline or was not deleted, or a partition is being reassigned", topic))
-	k.queueDeletion(topic).Halted = true
+	c.recordPendingDeletion(topic).Halted = true
 }
 
 // These capture a replica's topic and broker. offlineReplica also requires a state that blocks a
@@ -85,82 +85,82 @@ var (
 //
 //	Dead Replicas ([Topic=t,Partition=0,Replica=2]) found for topic t
 //	Deletion failed for replicas [Topic=t,Partition=0,Replica=2] ...
-func (k *logCluster) handleUndeletedReplicas(text string, _ []string) {
+func (c *logCluster) handleUndeletedReplicas(text string, _ []string) {
 	for _, replica := range namedReplica.FindAllStringSubmatch(text, -1) {
 		topic := replica[1]
 		broker := logtext.Number(replica[2])
-		k.haltDeletion(topic, broker)
+		c.addBlockingBroker(topic, broker)
 	}
 }
 
 // handleInitialReplicaStates handles a new controller's "Started replica state machine with initial
 // state". No other line shows which replicas block a deletion that an earlier controller started.
 // Kafka: ReplicaStateMachine.startup.
-func (k *logCluster) handleInitialReplicaStates(text string, _ []string) {
+func (c *logCluster) handleInitialReplicaStates(text string, _ []string) {
 	for _, replica := range offlineReplica.FindAllStringSubmatch(text, -1) {
 		topic := replica[1]
 		broker := logtext.Number(replica[2])
-		if k.triage.IsPendingDeletion(topic) {
-			k.haltDeletion(topic, broker)
+		if c.triage.IsPendingDeletion(topic) {
+			c.addBlockingBroker(topic, broker)
 		}
 	}
 }
 
 // handleDeletionRetry handles "Retrying delete topic for topic t" and "Retrying deletion of topic t".
 // Both go on to list the replicas that remain. Only the first is shown.
-func (k *logCluster) handleDeletionRetry(text string, m []string) {
+func (c *logCluster) handleDeletionRetry(text string, m []string) {
 	if strings.Contains(text, "Retrying delete topic") {
-		k.remark(text)
+		c.remark(text)
 	}
-	k.handleUndeletedReplicas(text, m)
+	c.handleUndeletedReplicas(text, m)
 }
 
 // handleDeletionInProgress handles "Deletion for replicas 1,2 for partition t-0 of topic t in progress".
-func (k *logCluster) handleDeletionInProgress(_ string, m []string) {
+func (c *logCluster) handleDeletionInProgress(_ string, m []string) {
 	brokers := m[1]
 	topic := m[2]
-	deletion := k.queueDeletion(topic)
+	deletion := c.recordPendingDeletion(topic)
 	if !deletion.Halted {
 		deletion.Awaited = logtext.Numbers(brokers)
 	}
 }
 
 // handleDeletionResumed handles "Deletion of topic t (re)started".
-func (k *logCluster) handleDeletionResumed(_ string, m []string) {
+func (c *logCluster) handleDeletionResumed(_ string, m []string) {
 	topic := m[1]
-	deletion := k.queueDeletion(topic)
+	deletion := c.recordPendingDeletion(topic)
 	deletion.Halted = false
 	deletion.Reason = ""
 	deletion.Awaited = nil
-	deletion.Resumed = k.line.At
+	deletion.Resumed = c.line.At
 }
 
 // followReplicaDeletion updates the record of a topic's deletion after one of its replicas has
 // entered the given state.
-func (k *logCluster) followReplicaDeletion(topic string, broker int32, state string) {
+func (c *logCluster) followReplicaDeletion(topic string, broker int32, state string) {
 	// The transition may have completed the deletion.
-	if !k.IsQueued(topic) {
-		k.triage.EndDeletion(topic)
+	if !c.IsQueued(topic) {
+		c.triage.EndDeletion(topic)
 		return
 	}
 
 	// The handlers above get the same facts from controller.log. The states are needed only if a
 	// TRACE-level state-change.log is supplied without it.
-	if k.hasControllerLog[k.entry.Who] {
+	if c.hasControllerLog[c.entry.Who] {
 		return
 	}
 
 	switch state {
 	case model.ReplicaDeletionIneligible.String():
-		k.haltDeletion(topic, broker)
+		c.addBlockingBroker(topic, broker)
 	case model.ReplicaDeletionStarted.String():
-		k.queueDeletion(topic)
+		c.recordPendingDeletion(topic)
 	}
 }
 
-// haltDeletion records that a topic's deletion is blocked by the given broker.
-func (k *logCluster) haltDeletion(topic string, broker int32) {
-	deletion := k.queueDeletion(topic)
+// addBlockingBroker records that a topic's deletion is blocked by the given broker.
+func (c *logCluster) addBlockingBroker(topic string, broker int32) {
+	deletion := c.recordPendingDeletion(topic)
 
 	// Awaited changes its meaning when a deletion halts: from the brokers that are still deleting
 	// their replicas to the brokers that block the deletion.

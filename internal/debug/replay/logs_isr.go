@@ -33,7 +33,7 @@ var (
 
 // readLeaderLine handles text if it is a leader's line about an ISR change. It reports whether the
 // line needs no further handling.
-func (k *logCluster) readLeaderLine(text string) (consumed bool) {
+func (c *logCluster) readLeaderLine(text string) (consumed bool) {
 	// Avoid running the regexp on most lines.
 	if !strings.HasPrefix(strings.TrimPrefix(text, "["), "Partition ") {
 		return false
@@ -46,42 +46,42 @@ func (k *logCluster) readLeaderLine(text string) (consumed bool) {
 	prefix := m[0]
 	partition := m[1]
 	broker := m[2]
-	k.entry.Who = "broker " + broker
-	return k.readLeaderMessage(logtext.Partition(partition), logtext.Number(broker), text[len(prefix):])
+	c.entry.Who = "broker " + broker
+	return c.readLeaderMessage(logtext.Partition(partition), logtext.Number(broker), text[len(prefix):])
 }
 
 // readLeaderMessage is readLeaderLine for the part of the line after its prefix.
-func (k *logCluster) readLeaderMessage(tp model.TopicPartition, leader int32, message string) (consumed bool) {
+func (c *logCluster) readLeaderMessage(tp model.TopicPartition, leader int32, message string) (consumed bool) {
 	if m := isrProposed.FindStringSubmatch(message); m != nil {
 		oldISR := m[1]
 		newISR := m[2]
 		rest := message[len(m[0]):]
-		k.addProposal(k.parseISRProposal(tp, leader, oldISR, newISR, rest))
+		c.addProposal(c.parseISRProposal(tp, leader, oldISR, newISR, rest))
 		return true
 	}
 
 	if m := isrWritten.FindStringSubmatch(message); m != nil {
 		isr := m[1]
 		partitionEpoch := m[2]
-		write := k.parseISRWrite(tp, leader, isr, partitionEpoch)
-		k.applyISRWrite(write, k.takeProposal(tp, leader))
+		write := c.parseISRWrite(tp, leader, isr, partitionEpoch)
+		c.applyISRWrite(write, c.takeProposal(tp, leader))
 		return true
 	}
 
 	if isZooKeeperRejection(message) {
-		k.takeProposal(tp, leader) // discard it
-		k.triage.NoteStaleVersion(k.line, tp)
-		k.emitISRFailure(tp, "ZooKeeper refused a change of the ISR, because somebody else had written the state")
+		c.takeProposal(tp, leader) // discard it
+		c.triage.NoteStaleVersion(c.line, tp)
+		c.emitISRFailure(tp, "ZooKeeper refused a change of the ISR, because somebody else had written the state")
 		return true
 	}
 
 	if isControllerRejection(message) {
-		if proposal := k.takeProposal(tp, leader); proposal != nil {
-			k.emitISRFailure(tp, fmt.Sprintf("%s, and the controller did not accept that: the ISR is still %s",
+		if proposal := c.takeProposal(tp, leader); proposal != nil {
+			c.emitISRFailure(tp, fmt.Sprintf("%s, and the controller did not accept that: the ISR is still %s",
 				proposal.describeProposal(), model.JoinIDs(proposal.oldISR)))
 		}
 		// A warning or an error must also be handled like any other logged failure.
-		return k.line.Level < model.Warn
+		return c.line.Level < model.Warn
 	}
 	return false
 }
@@ -101,19 +101,19 @@ func isControllerRejection(message string) bool {
 
 // emitISRFailure emits a remark about an ISR change that didn't take effect. The remark is marked
 // as a failure, so that it also appears in tp's leadership history.
-func (k *logCluster) emitISRFailure(tp model.TopicPartition, description string) {
+func (c *logCluster) emitISRFailure(tp model.TopicPartition, description string) {
 	text := tp.String() + ": " + description
-	k.entry.failure = &triage.Failure{Partition: tp, Logged: text, Meaning: text, What: text}
-	k.remark(text)
+	c.entry.failure = &triage.Failure{Partition: tp, Logged: text, Meaning: text, What: text}
+	c.remark(text)
 }
 
 // handleControllerISRWrite handles the controller's line about a write, which doesn't name the leader:
 //
 //	ISR for partition orders-0 updated to [1,2] and zkVersion updated to [7]
-func (k *logCluster) handleControllerISRWrite(_ string, m []string) {
+func (c *logCluster) handleControllerISRWrite(_ string, m []string) {
 	tp := logtext.Partition(m[1])
 	isr := m[2]
 	partitionEpoch := m[3]
-	write := k.parseISRWrite(tp, unnamedLeader, isr, partitionEpoch)
-	k.applyISRWrite(write, k.proposals.unconfirmed[tp])
+	write := c.parseISRWrite(tp, unnamedLeader, isr, partitionEpoch)
+	c.applyISRWrite(write, c.proposals.unconfirmed[tp])
 }

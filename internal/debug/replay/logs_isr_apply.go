@@ -7,18 +7,18 @@ import "kstate/model"
 
 // applyISRWrite applies a completed write. The proposal, which may be nil, is the leader's pending
 // one for the same partition. If it asked for the ISR that was written, the write inherits its details.
-func (k *logCluster) applyISRWrite(write, proposal *isrChange) {
+func (c *logCluster) applyISRWrite(write, proposal *isrChange) {
 	if proposal != nil && sameMembers(proposal.newISR, write.newISR) {
 		write.details = proposal.details
 	}
-	k.applyISRChange(write)
+	c.applyISRChange(write)
 }
 
 // applyISRChange emits an entry for the change and updates the partition, unless the change is outdated.
-func (k *logCluster) applyISRChange(change *isrChange) {
+func (c *logCluster) applyISRChange(change *isrChange) {
 	tp := change.tp
-	before := k.LoggedLeadership(tp)
-	if change.isOutdated(before) || k.isGone(tp.Topic) {
+	before := c.LoggedLeadership(tp)
+	if change.isOutdated(before) || c.isGone(tp.Topic) {
 		return
 	}
 
@@ -28,25 +28,25 @@ func (k *logCluster) applyISRChange(change *isrChange) {
 	if isRepeat {
 		after.ISR = before.ISR // keep the order of its members
 	} else {
-		k.emitISRChange(change, before, after)
-		k.addISRChangeToSummary(change, before)
+		c.emitISRChange(change, before, after)
+		c.addISRChangeToSummary(change, before)
 	}
 
-	k.ensurePartition(tp, after.ISR...)
+	c.ensurePartition(tp, after.ISR...)
 	if after.Leader == unnamedLeader {
-		k.isrOnly[tp] = after // The cluster model can't hold an ISR whose leader is unknown.
+		c.isrsWithUnnamedLeader[tp] = after // The cluster model can't hold an ISR whose leader is unknown.
 		return
 	}
 
-	k.PutLeadership(tp, after)
-	if !k.IsQueued(tp.Topic) {
-		k.PutPartitionState(tp, model.OnlinePartition)
+	c.PutLeadership(tp, after)
+	if !c.IsQueued(tp.Topic) {
+		c.PutPartitionState(tp, model.OnlinePartition)
 	}
 }
 
 // emitISRChange emits an entry such as "orders-0: leader 1, ISR 1,2,3 -> 1,2". The entry has the
 // time and the author of the change's own line, which need not be the current one.
-func (k *logCluster) emitISRChange(change *isrChange, before, after *model.LeaderIsrAndControllerEpoch) {
+func (c *logCluster) emitISRChange(change *isrChange, before, after *model.LeaderIsrAndControllerEpoch) {
 	var text string
 	if change.details != nil {
 		text = change.details.describe(before, after)
@@ -57,19 +57,19 @@ func (k *logCluster) emitISRChange(change *isrChange, before, after *model.Leade
 	entry := change.entry
 	entry.announced = change.details
 	entry.Step = &model.Log{Logger: "kafka", Level: model.Info, Text: change.tp.String() + ": " + text}
-	k.playAndTrackDeletions(k.player, entry)
+	c.playAndTrackDeletions(c.player, entry)
 }
 
 // addISRChangeToSummary tells package triage, which writes the summary, who left or joined the ISR.
-func (k *logCluster) addISRChangeToSummary(change *isrChange, before *model.LeaderIsrAndControllerEpoch) {
+func (c *logCluster) addISRChangeToSummary(change *isrChange, before *model.LeaderIsrAndControllerEpoch) {
 	if details := change.details; details != nil {
-		k.triage.NoteISRChange(change.line, change.tp, details.oldISR, change.newISR, details.lagByFollower)
+		c.triage.NoteISRChange(change.line, change.tp, details.oldISR, change.newISR, details.lagByFollower)
 		return
 	}
 
 	// Newer leaders log no proposal for an expansion.
 	isExpansion := before != nil && len(model.Without(before.ISR, change.newISR)) == 0
 	if isExpansion {
-		k.triage.NoteISRChange(change.line, change.tp, before.ISR, change.newISR, nil)
+		c.triage.NoteISRChange(change.line, change.tp, before.ISR, change.newISR, nil)
 	}
 }

@@ -31,11 +31,11 @@ type isrChange struct {
 }
 
 // parseISRProposal returns the proposal in the current line. The text after the new ISR is in rest.
-func (k *logCluster) parseISRProposal(tp model.TopicPartition, leader int32, oldISR, newISR, rest string) *isrChange {
+func (c *logCluster) parseISRProposal(tp model.TopicPartition, leader int32, oldISR, newISR, rest string) *isrChange {
 	oldMembers := logtext.Numbers(oldISR)
 	return &isrChange{
-		line:           k.line,
-		entry:          k.entry,
+		line:           c.line,
+		entry:          c.entry,
 		tp:             tp,
 		leader:         leader,
 		oldISR:         oldMembers,
@@ -46,10 +46,10 @@ func (k *logCluster) parseISRProposal(tp model.TopicPartition, leader int32, old
 }
 
 // parseISRWrite returns the completed write in the current line.
-func (k *logCluster) parseISRWrite(tp model.TopicPartition, leader int32, isr, partitionEpoch string) *isrChange {
+func (c *logCluster) parseISRWrite(tp model.TopicPartition, leader int32, isr, partitionEpoch string) *isrChange {
 	return &isrChange{
-		line:           k.line,
-		entry:          k.entry,
+		line:           c.line,
+		entry:          c.entry,
 		tp:             tp,
 		leader:         leader,
 		newISR:         logtext.Numbers(isr),

@@ -48,29 +48,29 @@ func addIfConfirming(confirming map[int32]bool, text string) {
 }
 
 // addProposal keeps a leader's proposal until its outcome is known.
-func (k *logCluster) addProposal(proposal *isrChange) {
-	k.applyAssumedProposal()
+func (c *logCluster) addProposal(proposal *isrChange) {
+	c.applyAssumedProposal()
 
-	if k.proposals.confirming[proposal.leader] {
-		k.proposals.unconfirmed[proposal.tp] = proposal
+	if c.proposals.confirming[proposal.leader] {
+		c.proposals.unconfirmed[proposal.tp] = proposal
 	} else {
-		k.proposals.assumed = proposal
+		c.proposals.assumed = proposal
 	}
 }
 
 // takeProposal removes and returns the leader's pending proposal for tp, or nil if there is none.
 // It is called when the current line gives that proposal's outcome.
-func (k *logCluster) takeProposal(tp model.TopicPartition, leader int32) *isrChange {
-	if assumed := k.proposals.assumed; assumed != nil && assumed.tp == tp && assumed.leader == leader {
-		k.proposals.assumed = nil
+func (c *logCluster) takeProposal(tp model.TopicPartition, leader int32) *isrChange {
+	if assumed := c.proposals.assumed; assumed != nil && assumed.tp == tp && assumed.leader == leader {
+		c.proposals.assumed = nil
 		return assumed
 	}
 
 	// The line isn't about the assumed proposal, so that one hasn't failed.
-	k.applyAssumedProposal()
+	c.applyAssumedProposal()
 
-	if unconfirmed := k.proposals.unconfirmed[tp]; unconfirmed != nil && unconfirmed.leader == leader {
-		delete(k.proposals.unconfirmed, tp)
+	if unconfirmed := c.proposals.unconfirmed[tp]; unconfirmed != nil && unconfirmed.leader == leader {
+		delete(c.proposals.unconfirmed, tp)
 		return unconfirmed
 	}
 	return nil
@@ -78,28 +78,28 @@ func (k *logCluster) takeProposal(tp model.TopicPartition, leader int32) *isrCha
 
 // applyAssumedProposal applies the proposal that is assumed to succeed, if there is one. It is
 // called when a later line or the end of the logs shows that no failure followed the proposal.
-func (k *logCluster) applyAssumedProposal() {
-	if assumed := k.proposals.assumed; assumed != nil {
-		k.proposals.assumed = nil
-		k.applyISRChange(assumed)
+func (c *logCluster) applyAssumedProposal() {
+	if assumed := c.proposals.assumed; assumed != nil {
+		c.proposals.assumed = nil
+		c.applyISRChange(assumed)
 	}
 }
 
 // reportUnconfirmedProposals emits a remark for each proposal that is still unconfirmed when the
 // logs end, unless its partition has changed or been deleted since.
-func (k *logCluster) reportUnconfirmedProposals() {
-	for _, tp := range slices.SortedFunc(maps.Keys(k.proposals.unconfirmed), model.TopicPartition.Compare) {
-		proposal := k.proposals.unconfirmed[tp]
-		known := k.LoggedLeadership(tp)
+func (c *logCluster) reportUnconfirmedProposals() {
+	for _, tp := range slices.SortedFunc(maps.Keys(c.proposals.unconfirmed), model.TopicPartition.Compare) {
+		proposal := c.proposals.unconfirmed[tp]
+		known := c.LoggedLeadership(tp)
 		changedSince := known != nil && (known.Leader != proposal.leader || !sameMembers(known.ISR, proposal.oldISR))
-		if changedSince || k.isGone(tp.Topic) {
+		if changedSince || c.isGone(tp.Topic) {
 			continue
 		}
 
 		// The remark comes after both the proposal and everything that has been emitted.
 		proposedAt := proposal.entry.At
-		k.entry = Entry{Record: history.Record{At: max(k.player.now, proposedAt)}, Who: proposal.entry.Who}
-		k.emitISRFailure(tp, fmt.Sprintf("%s at %s, and the logs do not show that the controller accepted that",
-			proposal.describeProposal(), k.extent.Clock(proposedAt)))
+		c.entry = Entry{Record: history.Record{At: max(c.player.now, proposedAt)}, Who: proposal.entry.Who}
+		c.emitISRFailure(tp, fmt.Sprintf("%s at %s, and the logs do not show that the controller accepted that",
+			proposal.describeProposal(), c.extent.Clock(proposedAt)))
 	}
 }

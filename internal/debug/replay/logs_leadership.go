@@ -14,7 +14,7 @@ import (
 
 // handlePartitionState handles a line that names a partition and may contain its state, such as
 // one about a LeaderAndIsr or UpdateMetadata request. The partition's name is in m[1].
-func (k *logCluster) handlePartitionState(text string, m []string) {
+func (c *logCluster) handlePartitionState(text string, m []string) {
 	tp := logtext.Partition(m[1])
 	fields := scanStateFields(text)
 	logged := fields.leadership()
@@ -24,74 +24,74 @@ func (k *logCluster) handlePartitionState(text string, m []string) {
 
 	// UpdateMetadata marks the partitions of a deleted topic with the leader -2.
 	if logged.Leader <= model.LeaderDuringDelete {
-		k.deleted[tp.Topic] = true
+		c.deletedTopics[tp.Topic] = true
 		return
 	}
 
 	// A deleted topic that starts over at epoch 0 has been created again.
-	if k.deleted[tp.Topic] && logged.LeaderEpoch == 0 && !k.IsQueued(tp.Topic) {
-		delete(k.deleted, tp.Topic)
-		k.DropTopic(tp.Topic)
+	if c.deletedTopics[tp.Topic] && logged.LeaderEpoch == 0 && !c.IsQueued(tp.Topic) {
+		delete(c.deletedTopics, tp.Topic)
+		c.DropTopic(tp.Topic)
 	}
-	if k.isGone(tp.Topic) {
+	if c.isGone(tp.Topic) {
 		return
 	}
 
-	known := k.Leadership(tp)
-	if known != nil && k.wasRecreated(tp, logged, known) {
+	known := c.Leadership(tp)
+	if known != nil && c.wasRecreated(tp, logged, known) {
 		known = nil // That was the state of an earlier partition with the same name.
 	}
 
 	if isNewerState(logged, known) {
-		if k.controllerRelaysISR(text, known, logged) {
-			k.entry.Who = "seen by " + k.entry.Who // as in "seen by controller 1"
+		if c.controllerRelaysISR(text, known, logged) {
+			c.entry.Who = "seen by " + c.entry.Who // as in "seen by controller 1"
 		}
-		k.changeLeadership(tp, known, logged)
+		c.changeLeadership(tp, known, logged)
 	}
 
 	// Even a line that only repeats the known state may be the first to list the replicas.
 	isOutdated := known != nil && isNewerState(known, logged)
-	if !isOutdated && !k.IsQueued(tp.Topic) {
-		k.updateReplicas(tp, fields.replicas())
+	if !isOutdated && !c.IsQueued(tp.Topic) {
+		c.updateReplicas(tp, fields.replicas())
 	}
 }
 
 // controllerRelaysISR reports whether the current line is the controller's, but shows an ISR change
 // that the partition's leader made, possibly long before. Such a change keeps the leader epoch.
-func (k *logCluster) controllerRelaysISR(text string, before, after *model.LeaderIsrAndControllerEpoch) bool {
+func (c *logCluster) controllerRelaysISR(text string, before, after *model.LeaderIsrAndControllerEpoch) bool {
 	sameLeaderEpoch := before != nil && after.LeaderEpoch == before.LeaderEpoch
-	loggedByController := strings.HasPrefix(k.entry.Who, "controller")
+	loggedByController := strings.HasPrefix(c.entry.Who, "controller")
 	isControllersOwnWrite := strings.HasPrefix(text, "ISR for")
 	return sameLeaderEpoch && loggedByController && !isControllersOwnWrite
 }
 
 // changeLeadership emits an entry for a partition's new leader and ISR, and stores them.
-func (k *logCluster) changeLeadership(tp model.TopicPartition, before, after *model.LeaderIsrAndControllerEpoch) {
+func (c *logCluster) changeLeadership(tp model.TopicPartition, before, after *model.LeaderIsrAndControllerEpoch) {
 	text := tp.String() + ": " + describeLeadershipChange(before, after)
-	k.playStep(&model.Log{Logger: "kafka", Level: model.Info, Text: text})
-	k.recordIfUnclean(tp, before, after)
+	c.playStep(&model.Log{Logger: "kafka", Level: model.Info, Text: text})
+	c.recordIfUnclean(tp, before, after)
 
-	k.ensurePartition(tp, after.ISR...)
-	k.PutLeadership(tp, after)
-	if k.IsQueued(tp.Topic) {
+	c.ensurePartition(tp, after.ISR...)
+	c.PutLeadership(tp, after)
+	if c.IsQueued(tp.Topic) {
 		return
 	}
 
 	// Infer the partition's state, because its transition may be in a missing log or below the log
 	// level. Without a leader, the partition could be either offline or about to be deleted.
 	if after.Leader >= 0 {
-		k.PutPartitionState(tp, model.OnlinePartition)
-	} else if k.PartitionState(tp) != model.OfflinePartition {
-		k.PutPartitionState(tp, model.NoPartitionState)
+		c.PutPartitionState(tp, model.OnlinePartition)
+	} else if c.PartitionState(tp) != model.OfflinePartition {
+		c.PutPartitionState(tp, model.NoPartitionState)
 	}
 }
 
 // recordIfUnclean adds an unclean election to the summary if tp's old and new states show that one
 // took place. Either state may be nil.
-func (k *logCluster) recordIfUnclean(tp model.TopicPartition, before, after *model.LeaderIsrAndControllerEpoch) {
+func (c *logCluster) recordIfUnclean(tp model.TopicPartition, before, after *model.LeaderIsrAndControllerEpoch) {
 	// Without the old partition epoch, a missed ISR change could make a clean election look unclean.
 	if isUnclean(before, after) && before.PartitionEpoch != notLogged {
-		k.triage.NoteUncleanElection(k.line, tp)
+		c.triage.NoteUncleanElection(c.line, tp)
 	}
 }
 

@@ -34,102 +34,102 @@ type logCluster struct {
 	hasControllerLog  map[string]bool // by author, such as "controller 1"
 
 	// State that the cluster model has no place for. Times are Unix milliseconds.
-	proposals    isrProposals                   // the ISR changes whose outcome isn't known yet
-	deleted      map[string]bool                // deleted topics, whose leader epochs may restart at 0
-	changedAt    map[model.TopicPartition]int64 // when each partition's leader and ISR were last set
-	failingSince map[link]int64                 // when a controller first failed to reach a broker
+	proposals     isrProposals                   // the ISR changes whose outcome isn't known yet
+	deletedTopics map[string]bool                // deleted topics, whose leader epochs may restart at 0
+	changedAt     map[model.TopicPartition]int64 // when each partition's leader and ISR were last set
+	failingSince  map[link]int64                 // when a controller first failed to reach a broker
 
-	// isrOnly holds the state of partitions for which an ISR was logged, but no leader.
-	isrOnly map[model.TopicPartition]*model.LeaderIsrAndControllerEpoch
+	// isrsWithUnnamedLeader holds the state of partitions for which an ISR was logged, but no leader.
+	isrsWithUnnamedLeader map[model.TopicPartition]*model.LeaderIsrAndControllerEpoch
 }
 
 // newLogCluster returns an empty cluster that emits to p. The confirming set holds the brokers that
 // log the outcome of their ISR changes.
 func newLogCluster(p *Player, extent triage.Extent, confirming map[int32]bool) *logCluster {
-	k := &logCluster{
-		partialCluster:   newPartialCluster(),
-		player:           p,
-		extent:           extent,
-		authors:          authorCache{},
-		hasControllerLog: map[string]bool{},
-		proposals:        isrProposals{confirming: confirming, unconfirmed: map[model.TopicPartition]*isrChange{}},
-		deleted:          map[string]bool{},
-		changedAt:        map[model.TopicPartition]int64{},
-		failingSince:     map[link]int64{},
-		isrOnly:          map[model.TopicPartition]*model.LeaderIsrAndControllerEpoch{},
+	c := &logCluster{
+		partialCluster:        newPartialCluster(),
+		player:                p,
+		extent:                extent,
+		authors:               authorCache{},
+		hasControllerLog:      map[string]bool{},
+		proposals:             isrProposals{confirming: confirming, unconfirmed: map[model.TopicPartition]*isrChange{}},
+		deletedTopics:         map[string]bool{},
+		changedAt:             map[model.TopicPartition]int64{},
+		failingSince:          map[link]int64{},
+		isrsWithUnnamedLeader: map[model.TopicPartition]*model.LeaderIsrAndControllerEpoch{},
 	}
-	k.triage = triage.NewReader(k, p.from)
-	return k
+	c.triage = triage.NewReader(c, p.from)
+	return c
 }
 
 // read processes the next log line.
 //
 // Some leaders log the outcome of an ISR change only if it fails. Such a change is held back until
 // the next recognized line, which is why read calls applyAssumedProposal before it acts on one.
-func (k *logCluster) read(line *kafkalog.Line) {
-	k.line = line
-	k.entry = Entry{Record: history.Record{At: line.At}}
-	if k.player.isPastEnd(line.At) {
-		k.applyAssumedProposal()
-		k.player.emit(k.entry) // An entry past the end stops playback.
+func (c *logCluster) read(line *kafkalog.Line) {
+	c.line = line
+	c.entry = Entry{Record: history.Record{At: line.At}}
+	if c.player.isPastEnd(line.At) {
+		c.applyAssumedProposal()
+		c.player.emit(c.entry) // An entry past the end stops playback.
 		return
 	}
 
 	// kstate's own --state-change-log marks the lines that it has inferred.
 	text, inferred := strings.CutSuffix(line.Text, " (inferred)")
-	k.entry.Inferred = inferred
+	c.entry.Inferred = inferred
 
-	if consumed := k.readLeaderLine(text); consumed {
+	if consumed := c.readLeaderLine(text); consumed {
 		return
 	}
 
-	if author := k.authors.parse(text); author != nil {
+	if author := c.authors.parse(text); author != nil {
 		text = text[author.prefixLength:]
-		k.entry.Who = author.who
-		k.recordKindOfLog(author, text)
-		k.updateController(author)
+		c.entry.Who = author.who
+		c.recordKindOfLog(author, text)
+		c.updateController(author)
 	}
 
-	if result, consumed := k.triage.Read(line, text); consumed {
-		k.applyAssumedProposal()
-		k.emitTriageResult(result)
+	if result, consumed := c.triage.Read(line, text); consumed {
+		c.applyAssumedProposal()
+		c.emitTriageResult(result)
 		return
 	}
 
 	if rule, submatches := lineRules.Match(text); rule != nil {
-		k.applyAssumedProposal()
-		rule.Read(k, text, submatches)
+		c.applyAssumedProposal()
+		rule.Read(c, text, submatches)
 	}
 }
 
 // recordKindOfLog records which of Kafka's logs a line is from, judging by its prefix. The prefixes
 // in state-change.log name a broker, or a controller and its epoch. Those in controller.log have no epoch.
-func (k *logCluster) recordKindOfLog(a *author, message string) {
+func (c *logCluster) recordKindOfLog(a *author, message string) {
 	if a.isBroker || a.hasControllerEpoch() {
-		k.hasStateChangeLog = true
+		c.hasStateChangeLog = true
 		return
 	}
 
 	// The controller's network client uses a controller's prefix too, but writes to server.log.
 	isFromServerLog := strings.HasPrefix(message, "targetBrokerId=")
-	if !isFromServerLog && len(k.hasControllerLog) < maxAuthors {
-		k.hasControllerLog[a.who] = true
+	if !isFromServerLog && len(c.hasControllerLog) < maxAuthors {
+		c.hasControllerLog[a.who] = true
 	}
 }
 
 // updateController makes a line's author the current controller, if the line gives its controller
 // epoch and no later epoch is known.
-func (k *logCluster) updateController(a *author) {
-	if a.hasControllerEpoch() && a.controller.Epoch >= k.controller.Epoch {
-		k.controller = a.controller
-		k.triage.NoteEpoch(k.line, a.controller.Epoch)
+func (c *logCluster) updateController(a *author) {
+	if a.hasControllerEpoch() && a.controller.Epoch >= c.controller.Epoch {
+		c.controller = a.controller
+		c.triage.NoteEpoch(c.line, a.controller.Epoch)
 	}
 }
 
 // emitTriageResult emits the remarks and the failure, if any, that triage found in the current line.
-func (k *logCluster) emitTriageResult(result triage.Reading) {
+func (c *logCluster) emitTriageResult(result triage.Reading) {
 	for _, text := range result.Remarks {
-		k.remark(text)
+		c.remark(text)
 	}
 
 	failure := result.Failure
@@ -137,44 +137,44 @@ func (k *logCluster) emitTriageResult(result triage.Reading) {
 		return
 	}
 	if failure.Offline {
-		k.ensurePartition(failure.Partition)
-		k.PutPartitionState(failure.Partition, model.OfflinePartition)
+		c.ensurePartition(failure.Partition)
+		c.PutPartitionState(failure.Partition, model.OfflinePartition)
 	}
-	k.trackFailingLink(failure.Logged)
+	c.trackFailingLink(failure.Logged)
 
-	k.entry.failure = failure
-	k.playStep(&model.Log{Logger: "kafka", Level: failure.Level, Text: failure.What})
+	c.entry.failure = failure
+	c.playStep(&model.Log{Logger: "kafka", Level: failure.Level, Text: failure.What})
 }
 
 // playStep emits an entry for step, such as a state transition, and applies the step to the
 // cluster. It ignores a nil step.
-func (k *logCluster) playStep(step model.Step) {
+func (c *logCluster) playStep(step model.Step) {
 	if step == nil {
 		return
 	}
 
-	e := k.entry
+	e := c.entry
 	e.Step = step
-	k.playAndTrackDeletions(k.player, e)
+	c.playAndTrackDeletions(c.player, e)
 }
 
 // remark emits an entry that only shows text, shortened and with any secrets masked.
-func (k *logCluster) remark(text string) {
-	e := k.entry
+func (c *logCluster) remark(text string) {
+	e := c.entry
 	e.Input = &model.Remarked{Text: logtext.Shown(text)}
-	k.player.emit(e)
+	c.player.emit(e)
 }
 
 // LoggedLeadership returns tp's leader and ISR, or nil if the logs haven't shown them. Unlike
 // Leadership, it also returns an ISR whose leader wasn't logged. It implements triage.Cluster.
-func (k *logCluster) LoggedLeadership(tp model.TopicPartition) *model.LeaderIsrAndControllerEpoch {
-	return cmp.Or(k.Leadership(tp), k.isrOnly[tp])
+func (c *logCluster) LoggedLeadership(tp model.TopicPartition) *model.LeaderIsrAndControllerEpoch {
+	return cmp.Or(c.Leadership(tp), c.isrsWithUnnamedLeader[tp])
 }
 
 // leadership implements clusterState.
-func (k *logCluster) leadership(tp model.TopicPartition) *model.LeaderIsrAndControllerEpoch {
-	return k.LoggedLeadership(tp)
+func (c *logCluster) leadership(tp model.TopicPartition) *model.LeaderIsrAndControllerEpoch {
+	return c.LoggedLeadership(tp)
 }
 
 // isGone reports whether topic has been deleted and not created again.
-func (k *logCluster) isGone(topic string) bool { return k.deleted[topic] && !k.KnowsTopic(topic) }
+func (c *logCluster) isGone(topic string) bool { return c.deletedTopics[topic] && !c.KnowsTopic(topic) }

@@ -44,37 +44,37 @@ func parseLink(text string) (link, bool) {
 
 // trackFailingLink records when a controller first warned that it couldn't reach a broker. It
 // ignores any other warning.
-func (k *logCluster) trackFailingLink(warning string) {
-	if l, ok := parseLink(warning); ok && k.failingSince[l] == 0 {
-		k.failingSince[l] = k.entry.At
+func (c *logCluster) trackFailingLink(warning string) {
+	if l, ok := parseLink(warning); ok && c.failingSince[l] == 0 {
+		c.failingSince[l] = c.entry.At
 	}
 }
 
 // handleBrokerConnected handles the line about a successful connection. It emits a remark if that ends an
 // earlier warning.
-func (k *logCluster) handleBrokerConnected(text string, _ []string) {
+func (c *logCluster) handleBrokerConnected(text string, _ []string) {
 	l, ok := parseLink(text)
-	if !ok || k.failingSince[l] == 0 {
+	if !ok || c.failingSince[l] == 0 {
 		return
 	}
 
-	failedFor := time.Duration(k.entry.At-k.failingSince[l]) * time.Millisecond
-	delete(k.failingSince, l)
-	k.triage.NoteReached(k.line, l.broker)
-	k.remark(fmt.Sprintf("controller %d reached broker %d after %v, so that warning is over",
+	failedFor := time.Duration(c.entry.At-c.failingSince[l]) * time.Millisecond
+	delete(c.failingSince, l)
+	c.triage.NoteReached(c.line, l.broker)
+	c.remark(fmt.Sprintf("controller %d reached broker %d after %v, so that warning is over",
 		l.controller, l.broker, failedFor))
 }
 
 // forgetFailingLinks stops tracking the failed connections that their controller no longer retries.
-func (k *logCluster) forgetFailingLinks(isAbandoned func(link) bool) {
-	maps.DeleteFunc(k.failingSince, func(l link, _ int64) bool { return isAbandoned(l) })
+func (c *logCluster) forgetFailingLinks(isAbandoned func(link) bool) {
+	maps.DeleteFunc(c.failingSince, func(l link, _ int64) bool { return isAbandoned(l) })
 }
 
 // reportFailingLinks emits a remark for each connection that is still failing when the logs end.
-func (k *logCluster) reportFailingLinks() {
-	k.entry = Entry{Record: history.Record{At: k.player.now}}
-	for _, l := range slices.SortedFunc(maps.Keys(k.failingSince), compareLinks) {
-		k.remark(fmt.Sprintf("the logs end, and do not show that controller %d reached broker %d after its warning",
+func (c *logCluster) reportFailingLinks() {
+	c.entry = Entry{Record: history.Record{At: c.player.now}}
+	for _, l := range slices.SortedFunc(maps.Keys(c.failingSince), compareLinks) {
+		c.remark(fmt.Sprintf("the logs end, and do not show that controller %d reached broker %d after its warning",
 			l.controller, l.broker))
 	}
 }

@@ -20,17 +20,17 @@ import (
 // end of a reassignment:
 //
 //	Successfully updated assignment of partition orders-0 to ReplicaAssignment(replicas=1,2, ...)
-func (k *logCluster) handleAssignmentUpdate(text string, m []string) {
+func (c *logCluster) handleAssignmentUpdate(text string, m []string) {
 	tp := logtext.Partition(m[1])
 	fields := scanStateFields(text)
-	k.remark(text)
-	k.updateReplicas(tp, fields.replicas())
+	c.remark(text)
+	c.updateReplicas(tp, fields.replicas())
 
 	if assignment, inProgress := parseReassignment(text); inProgress {
-		move := k.trackReassignment(tp, assignment)
+		move := c.trackReassignment(tp, assignment)
 		move.Requested = true // This line shows when the reassignment began.
 	} else {
-		k.triage.EndMove(tp)
+		c.triage.EndMove(tp)
 	}
 }
 
@@ -38,23 +38,23 @@ func (k *logCluster) handleAssignmentUpdate(text string, m []string) {
 // progress. It is the only line logged for a reassignment that a new controller has inherited:
 //
 //	Sent LeaderAndIsr request ... to leader 1 for partition being reassigned orders-0
-func (k *logCluster) handleReassignmentInProgress(text string, m []string) {
+func (c *logCluster) handleReassignmentInProgress(text string, m []string) {
 	tp := logtext.Partition(m[1])
-	k.handlePartitionState(text, m)
+	c.handlePartitionState(text, m)
 
 	// If a new request removes the last in-sync replica, the controller attempts no election. So
 	// there is no failed election to show that the partition is offline.
 	if strings.Contains(text, " to leader -1 ") {
-		k.triage.NoteOffline(k.line, tp)
+		c.triage.NoteOffline(c.line, tp)
 	}
 
 	// Without this controller's controller.log, the reassignment's end might not show, and it would
 	// seem to be stuck.
-	if !k.hasControllerLog[k.entry.Who] {
+	if !c.hasControllerLog[c.entry.Who] {
 		return
 	}
 	if assignment, inProgress := parseReassignment(text); inProgress {
-		k.trackReassignment(tp, assignment)
+		c.trackReassignment(tp, assignment)
 	}
 }
 
@@ -79,8 +79,8 @@ func parseReassignment(text string) (assignment model.ReplicaAssignment, inProgr
 }
 
 // trackReassignment records that tp is being reassigned, and returns the record.
-func (k *logCluster) trackReassignment(tp model.TopicPartition, assignment model.ReplicaAssignment) *triage.Work {
-	move := k.triage.PendingMove(k.line, tp)
+func (c *logCluster) trackReassignment(tp model.TopicPartition, assignment model.ReplicaAssignment) *triage.Work {
+	move := c.triage.PendingMove(c.line, tp)
 	move.Target = assignment.Target()
 	move.Awaited = assignment.Adding // These have to catch up.
 	return move
@@ -92,28 +92,28 @@ func (k *logCluster) trackReassignment(tp model.TopicPartition, assignment model
 // handleOldReassignmentStart handles:
 //
 //	Handling reassignment of partition orders-0 to new replicas 1,2
-func (k *logCluster) handleOldReassignmentStart(_ string, m []string) {
+func (c *logCluster) handleOldReassignmentStart(_ string, m []string) {
 	tp := logtext.Partition(m[1])
 	target := logtext.Numbers(m[2])
-	k.triage.PendingMove(k.line, tp).Target = target
+	c.triage.PendingMove(c.line, tp).Target = target
 }
 
 // handleOldReassignmentWait handles:
 //
 //	Waiting for new replicas 1,2 for partition orders-0 ...
-func (k *logCluster) handleOldReassignmentWait(_ string, m []string) {
+func (c *logCluster) handleOldReassignmentWait(_ string, m []string) {
 	target := logtext.Numbers(m[1])
 	tp := logtext.Partition(m[2])
-	k.triage.PendingMove(k.line, tp).Target = target
+	c.triage.PendingMove(c.line, tp).Target = target
 }
 
 // handleOldReassignmentLag handles:
 //
 //	1/2 replicas have caught up with the leader for partition orders-0 ... Replica(s) 2 still need to catch up
-func (k *logCluster) handleOldReassignmentLag(_ string, m []string) {
+func (c *logCluster) handleOldReassignmentLag(_ string, m []string) {
 	tp := logtext.Partition(m[1])
 	lagging := logtext.Numbers(m[2])
-	k.triage.PendingMove(k.line, tp).Awaited = lagging
+	c.triage.PendingMove(c.line, tp).Awaited = lagging
 }
 
 var namedPartition = regexp.MustCompile(logtext.PartitionName)
@@ -121,7 +121,7 @@ var namedPartition = regexp.MustCompile(logtext.PartitionName)
 // handleOldReassignmentsEnd handles:
 //
 //	Removing partitions Set(orders-0) from the list of reassigned partitions in zookeeper
-func (k *logCluster) handleOldReassignmentsEnd(text string, _ []string) {
+func (c *logCluster) handleOldReassignmentsEnd(text string, _ []string) {
 	// Newer releases log a map instead of a set. That form doesn't prove that a reassignment has
 	// ended, because it is also logged when a request is rejected or replaced.
 	if strings.Contains(text, " -> ") {
@@ -129,7 +129,7 @@ func (k *logCluster) handleOldReassignmentsEnd(text string, _ []string) {
 	}
 
 	for _, name := range namedPartition.FindAllString(text, -1) {
-		k.triage.EndMove(logtext.Partition(name))
+		c.triage.EndMove(logtext.Partition(name))
 	}
 }
 
@@ -139,7 +139,7 @@ func (k *logCluster) handleOldReassignmentsEnd(text string, _ []string) {
 //	Partitions being reassigned: Map(orders-0 -> ...)
 //
 // Kafka 2.3: KafkaController.initializePartitionReassignment.
-func (k *logCluster) handleOldReassignmentsInherited(_ string, m []string) {
+func (c *logCluster) handleOldReassignmentsInherited(_ string, m []string) {
 	// The list is everything after "Map(", so a complete one has an extra closing parenthesis.
 	list := m[1]
 	isTruncated := strings.Count(list, ")") <= strings.Count(list, "(")
@@ -151,5 +151,5 @@ func (k *logCluster) handleOldReassignmentsInherited(_ string, m []string) {
 	for _, name := range namedPartition.FindAllString(list, -1) {
 		listed[logtext.Partition(name)] = true
 	}
-	k.triage.EndMoves(func(tp model.TopicPartition) bool { return !listed[tp] })
+	c.triage.EndMoves(func(tp model.TopicPartition) bool { return !listed[tp] })
 }

@@ -18,7 +18,7 @@ import (
 // handleReplicaTransition handles a line such as:
 //
 //	Changed state of replica 1 for partition orders-0 from NewReplica to OnlineReplica
-func (k *logCluster) handleReplicaTransition(_ string, m []string) {
+func (c *logCluster) handleReplicaTransition(_ string, m []string) {
 	broker := m[1]
 	tp := logtext.Partition(m[2])
 	from, to := m[3], m[4]
@@ -26,20 +26,20 @@ func (k *logCluster) handleReplicaTransition(_ string, m []string) {
 
 	// Another log may have been quicker to say that the topic's deletion is complete. Playing the
 	// transition then brings the topic back, so it has to be dropped again.
-	wasGone := k.isGone(tp.Topic)
-	k.playStep(journal.Transition(replica, from, to, ""))
+	wasGone := c.isGone(tp.Topic)
+	c.playStep(journal.Transition(replica, from, to, ""))
 	if wasGone && to == model.NonExistentReplica.String() {
-		k.DropTopic(tp.Topic)
+		c.DropTopic(tp.Topic)
 	}
 
-	k.followReplicaDeletion(tp.Topic, logtext.Number(broker), to)
+	c.followReplicaDeletion(tp.Topic, logtext.Number(broker), to)
 }
 
 // handlePartitionTransition handles a line such as the following, which may go on to give the
 // partition's leader, ISR or replicas:
 //
 //	Changed partition orders-0 from NewPartition to OnlinePartition
-func (k *logCluster) handlePartitionTransition(text string, m []string) {
+func (c *logCluster) handlePartitionTransition(text string, m []string) {
 	tp := logtext.Partition(m[1])
 	from, to := m[2], m[3]
 	transition, ok := journal.Transition(tp.String(), from, to, "").(*model.MovePartition)
@@ -51,38 +51,38 @@ func (k *logCluster) handlePartitionTransition(text string, m []string) {
 
 	// If a topic that is queued for deletion is created again, the deletion must have completed,
 	// even if the logs don't say so.
-	if transition.To == model.NewPartition && k.IsQueued(tp.Topic) {
-		k.DropTopic(tp.Topic)
+	if transition.To == model.NewPartition && c.IsQueued(tp.Topic) {
+		c.DropTopic(tp.Topic)
 	}
 
-	before := k.Leadership(tp)
-	k.playStep(transition)
-	k.updateReplicas(tp, fields.replicas())
-	k.recordIfUnclean(tp, before, transition.Leadership)
-	k.enterPartitionState(tp, transition.To, transition.Leadership)
+	before := c.Leadership(tp)
+	c.playStep(transition)
+	c.updateReplicas(tp, fields.replicas())
+	c.recordIfUnclean(tp, before, transition.Leadership)
+	c.enterPartitionState(tp, transition.To, transition.Leadership)
 }
 
 // enterPartitionState records what follows from tp's transition to the given state. The logged
 // leader and ISR are nil if the line didn't have them.
-func (k *logCluster) enterPartitionState(
+func (c *logCluster) enterPartitionState(
 	tp model.TopicPartition, state model.PartitionState, logged *model.LeaderIsrAndControllerEpoch,
 ) {
 	switch state {
 	case model.NonExistentPartition:
-		k.triage.NoteDeletion(k.line, tp.Topic)
-		k.deleted[tp.Topic] = true
+		c.triage.NoteDeletion(c.line, tp.Topic)
+		c.deletedTopics[tp.Topic] = true
 
 	case model.NewPartition:
 		// Forget any earlier partition with the same name.
-		k.triage.EndDeletion(tp.Topic)
-		delete(k.deleted, tp.Topic)
-		k.PutLeadership(tp, nil)
-		delete(k.isrOnly, tp)
+		c.triage.EndDeletion(tp.Topic)
+		delete(c.deletedTopics, tp.Topic)
+		c.PutLeadership(tp, nil)
+		delete(c.isrsWithUnnamedLeader, tp)
 
 	default:
-		if logged != nil && isNewerState(logged, k.Leadership(tp)) {
-			k.ensurePartition(tp, logged.ISR...)
-			k.PutLeadership(tp, logged)
+		if logged != nil && isNewerState(logged, c.Leadership(tp)) {
+			c.ensurePartition(tp, logged.ISR...)
+			c.PutLeadership(tp, logged)
 		}
 	}
 }
@@ -97,21 +97,21 @@ var listedReplicas = regexp.MustCompile(logtext.PartitionName + ` -> \w+\((?:rep
 // offline partition's replicas:
 //
 //	Topics not in preferred replica for broker 1 Map(orders-0 -> List(1, 2))
-func (k *logCluster) handleNonPreferredLeaders(_ string, m []string) {
+func (c *logCluster) handleNonPreferredLeaders(_ string, m []string) {
 	entries := m[1]
 	for _, entry := range listedReplicas.FindAllStringSubmatch(entries, -1) {
 		tp := logtext.Partition(entry[1])
 		replicas := entry[2]
-		if k.PartitionState(tp) == model.OfflinePartition && !k.IsQueued(tp.Topic) {
-			k.updateReplicas(tp, logtext.Numbers(replicas))
+		if c.PartitionState(tp) == model.OfflinePartition && !c.IsQueued(tp.Topic) {
+			c.updateReplicas(tp, logtext.Numbers(replicas))
 		}
 	}
 }
 
 // updateReplicas sets tp's replica assignment. It does nothing if replicas is nil.
-func (k *logCluster) updateReplicas(tp model.TopicPartition, replicas []int32) {
-	if replicas != nil && !slices.Equal(replicas, k.Assignment(tp).Replicas) {
-		k.ensurePartition(tp)
-		k.UpdateAssignment(tp, model.ReplicaAssignment{Replicas: replicas})
+func (c *logCluster) updateReplicas(tp model.TopicPartition, replicas []int32) {
+	if replicas != nil && !slices.Equal(replicas, c.Assignment(tp).Replicas) {
+		c.ensurePartition(tp)
+		c.UpdateAssignment(tp, model.ReplicaAssignment{Replicas: replicas})
 	}
 }

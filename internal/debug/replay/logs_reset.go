@@ -16,7 +16,7 @@ const maxLogDelay = 90 * time.Second
 
 // wasRecreated reports whether tp must have been recreated, because its newly logged state is
 // incompatible with the last known one.
-func (k *logCluster) wasRecreated(tp model.TopicPartition, logged, known *model.LeaderIsrAndControllerEpoch) bool {
+func (c *logCluster) wasRecreated(tp model.TopicPartition, logged, known *model.LeaderIsrAndControllerEpoch) bool {
 	// A leader epoch has only one leader.
 	sameEpoch := logged.LeaderEpoch >= 0 && logged.LeaderEpoch == known.LeaderEpoch
 	if sameEpoch && logged.Leader != known.Leader {
@@ -32,13 +32,13 @@ func (k *logCluster) wasRecreated(tp model.TopicPartition, logged, known *model.
 	// The return to epoch 0 proves nothing if the brokers are the same. Before Kafka 2.4, the cached
 	// metadata may keep a state from before a reassignment, which differs only in its epoch.
 	hasOtherBrokers := logged.Leader != known.Leader || len(model.Without(logged.ISR, known.ISR)) > 0
-	tooLateForOldState := k.line.At-k.changedAt[tp] > maxLogDelay.Milliseconds()
+	tooLateForOldState := c.line.At-c.changedAt[tp] > maxLogDelay.Milliseconds()
 	return hasOtherBrokers && tooLateForOldState
 }
 
 // PutLeadership sets tp's leader and ISR. It overrides the embedded cluster's method in order to
 // record the time of the change for wasRecreated.
-func (k *logCluster) PutLeadership(tp model.TopicPartition, l *model.LeaderIsrAndControllerEpoch) {
-	k.partialCluster.PutLeadership(tp, l)
-	k.changedAt[tp] = k.line.At
+func (c *logCluster) PutLeadership(tp model.TopicPartition, l *model.LeaderIsrAndControllerEpoch) {
+	c.partialCluster.PutLeadership(tp, l)
+	c.changedAt[tp] = c.line.At
 }
