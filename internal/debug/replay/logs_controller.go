@@ -8,9 +8,16 @@ import (
 	"kstate/model"
 )
 
-// This file handles the log lines about the controller's own events, such as its election. Each method
-// gets a line's text and the submatches of its pattern in lineRules. It may show the line in the history
-// (c.remark), update the reconstructed cluster, and inform c.triage, which writes the logs' summary.
+// This file handles the log lines about the controller's own events, such as its election. A handler
+// may show its line in the history (c.remark), update the reconstructed cluster, and inform c.triage,
+// which writes the logs' summary.
+
+var (
+	liveBrokersRule = regexpRule("all live brokers: ", `^([\d,]*)`,
+		(*logCluster).handleActiveBrokers)
+	activeBrokersRule = regexpRule("Currently active brokers in the cluster: ", `^\w*\(([\d, ]*)`,
+		(*logCluster).handleActiveBrokers)
+)
 
 // handleActiveBrokers handles a line that lists all live brokers, such as
 // "Currently active brokers in the cluster: Set(1, 2, 3)".
@@ -33,6 +40,9 @@ func (c *logCluster) handleActiveBrokers(text string, m []string) {
 	c.forgetFailingLinks(func(conn link) bool { return !slices.Contains(live, conn.broker) })
 }
 
+var electedRule = regexpRule("successfully elected as the controller", `^(?:. Epoch incremented to (\d+))?`,
+	(*logCluster).handleElected)
+
 // handleElected handles "1 successfully elected as the controller. Epoch incremented to 2".
 func (c *logCluster) handleElected(text string, m []string) {
 	id := strings.Fields(text)[0]
@@ -45,6 +55,10 @@ func (c *logCluster) handleElected(text string, m []string) {
 	// Former controllers stop retrying their failed connections.
 	c.forgetFailingLinks(func(conn link) bool { return conn.controller != c.controller.ID })
 }
+
+// The line says "Resigned" or "resigned as the controller", depending on the release.
+var resignedRule = regexpRule("esigned", `^(?: as the controller)?$`,
+	(*logCluster).handleResigned)
 
 // handleResigned handles "Resigned". Brokers that weren't the controller also log that when they stop or
 // lose their session, so the line isn't shown if another broker is known to be the controller.
@@ -64,6 +78,9 @@ func (c *logCluster) handleResigned(text string, _ []string) {
 	c.controller = model.ControllerStatus{Status: model.ControllerAbsent, ID: model.NoBroker, Epoch: c.controller.Epoch}
 }
 
+var shutdownStartRule = regexpRule("Shutting down broker ", `^\d+`,
+	(*logCluster).handleShutdownStart)
+
 // handleShutdownStart handles "Shutting down broker 2", which starts a controlled shutdown.
 func (c *logCluster) handleShutdownStart(text string, m []string) {
 	broker := logtext.Number(m[0]) // The pattern matches only the ID.
@@ -71,11 +88,17 @@ func (c *logCluster) handleShutdownStart(text string, m []string) {
 	c.triage.NoteControlledShutdown(broker)
 }
 
+var newTopicsRule = regexpRule("New topics: ", `^\[\w*\(([^)]+)`,
+	(*logCluster).handleNewTopics)
+
 // handleNewTopics handles "New topics: [Set(orders, payments)], ...". It shows only the names.
 func (c *logCluster) handleNewTopics(_ string, m []string) {
 	names := m[1]
 	c.remark("New topics: " + names)
 }
+
+var leaderElectionStartRule = regexpRule("replica leader election ", `^(?:\(\w+\) )?for partitions [\w[]`,
+	(*logCluster).handleLeaderElectionStart)
 
 // handleLeaderElectionStart handles "... replica leader election for partitions orders-0". Later lines have
 // the results.

@@ -14,8 +14,10 @@ import (
 // two things: the reconstructed controller's deletion queue, and c.triage, which tracks each unfinished
 // deletion so that the logs' summary can say why it is stuck. Kafka: TopicDeletionManager.
 //
-// A handler gets a line's text and the submatches of its pattern in lineRules. It calls c.remark if the
-// line is worth showing in the history.
+// A handler calls c.remark if its line is worth showing in the history.
+
+var deletionRequestsRule = regexpRule("Starting topic deletion for topics ", `^([\w.,-]+)`,
+	(*logCluster).handleDeletionRequests)
 
 // handleDeletionRequests handles "Starting topic deletion for topics a,b". The line lists both newly
 // requested deletions and those that were already queued.
@@ -33,6 +35,9 @@ func (c *logCluster) handleDeletionRequests(text string, m []string) {
 	}
 }
 
+var deletionStartRule = regexpRule("Handling deletion for topics ", `^([\w.,-]+)`,
+	(*logCluster).handleDeletionStart)
+
 // handleDeletionStart handles "Handling deletion for topics a,b".
 func (c *logCluster) handleDeletionStart(_ string, m []string) {
 	topics := topicList(m[1])
@@ -40,6 +45,9 @@ func (c *logCluster) handleDeletionStart(_ string, m []string) {
 		c.recordPendingDeletion(topic)
 	}
 }
+
+var deletionsInheritedRule = regexpRule("List of topics to be deleted:", `^ ?([\w.,-]*)`,
+	(*logCluster).handleDeletionsInherited)
 
 // handleDeletionsInherited handles "List of topics to be deleted: a,b", in which a new controller lists its
 // entire deletion queue. Kafka: KafkaController.fetchTopicDeletionsInProgress.
@@ -57,12 +65,19 @@ func (c *logCluster) handleDeletionsInherited(text string, m []string) {
 	}
 }
 
+var deletionDoneRule = regexpRule("Deletion of topic ", `^([\w.-]+) successfully completed`,
+	(*logCluster).handleDeletionDone)
+
 // handleDeletionDone handles "Deletion of topic a successfully completed".
 func (c *logCluster) handleDeletionDone(text string, m []string) {
 	topic := m[1]
 	c.remark(text)
 	c.completeDeletion(topic)
 }
+
+// The line says "Deleted" or "deleted", depending on the release.
+var removalFromCacheRule = formatRule("eleted partition ", "%p from metadata cache",
+	(*logCluster).handleRemovalFromCache)
 
 // handleRemovalFromCache handles "Deleted partition a-0 from metadata cache", which is the only evidence of
 // a topic deletion in a broker's own log.

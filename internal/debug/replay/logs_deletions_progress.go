@@ -16,8 +16,10 @@ import (
 // For the summary, each unfinished deletion has a record of whether it is halted, why, and which
 // brokers it waits for. recordPendingDeletion returns that record, and queues the topic if necessary.
 //
-// Each handler gets a line's text, and in m the submatches of the line's pattern in lineRules.
 // Kafka: TopicDeletionManager.
+
+var ineligibleTopicsRule = regexpRule("List of topics ineligible for deletion:", `^ ?([\w.,-]*)`,
+	(*logCluster).handleIneligibleTopics)
 
 // handleIneligibleTopics handles "List of topics ineligible for deletion: a,b". The list includes
 // every topic with an offline replica or a reassignment, even if its deletion wasn't requested.
@@ -49,6 +51,9 @@ var haltReasons = map[string]model.IneligibleReason{
 	"topic":   model.ReassignmentInProgress,
 }
 
+var deletionsHaltedRule = regexpRule("Halted deletion of topics ", `^([\w.,-]+)(?: due to (\w+))?`,
+	(*logCluster).handleDeletionsHalted)
+
 // handleDeletionsHalted handles "Halted deletion of topics a,b due to offline replicas".
 func (c *logCluster) handleDeletionsHalted(text string, m []string) {
 	topics := topicList(m[1])
@@ -64,6 +69,9 @@ func (c *logCluster) handleDeletionsHalted(text string, m []string) {
 		}
 	}
 }
+
+var deletionPostponedRule = regexpRule("Not retrying deletion of topic ", `^([\w.-]+)`,
+	(*logCluster).handleDeletionPostponed)
 
 // handleDeletionPostponed handles "Not retrying deletion of topic t", which may be the only sign
 // of a deletion requested before the log begins. The line doesn't say why the topic is ineligible.
@@ -81,6 +89,13 @@ var (
 	offlineReplica = regexp.MustCompile(namedReplica.String() + ` -> (?:OfflineReplica|ReplicaDeletionIneligible)`)
 )
 
+var (
+	deadReplicasRule = literalRule("Dead Replicas (",
+		(*logCluster).handleUndeletedReplicas)
+	deletionFailedRule = literalRule("Deletion failed for replicas ",
+		(*logCluster).handleUndeletedReplicas)
+)
+
 // handleUndeletedReplicas handles the lines that list the replicas that block a deletion:
 //
 //	Dead Replicas ([Topic=t,Partition=0,Replica=2]) found for topic t
@@ -92,6 +107,9 @@ func (c *logCluster) handleUndeletedReplicas(text string, _ []string) {
 		c.addBlockingBroker(topic, broker)
 	}
 }
+
+var initialReplicaStatesRule = literalRule("Started replica state machine with initial state",
+	(*logCluster).handleInitialReplicaStates)
 
 // handleInitialReplicaStates handles a new controller's "Started replica state machine with initial
 // state". No other line shows which replicas block a deletion that an earlier controller started.
@@ -106,6 +124,9 @@ func (c *logCluster) handleInitialReplicaStates(text string, _ []string) {
 	}
 }
 
+var deletionRetryRule = regexpRule("Retrying delet", `^(?:e topic for|ion of) topic`,
+	(*logCluster).handleDeletionRetry)
+
 // handleDeletionRetry handles "Retrying delete topic for topic t" and "Retrying deletion of topic t".
 // Both go on to list the replicas that remain. Only the first is shown.
 func (c *logCluster) handleDeletionRetry(text string, m []string) {
@@ -114,6 +135,10 @@ func (c *logCluster) handleDeletionRetry(text string, m []string) {
 	}
 	c.handleUndeletedReplicas(text, m)
 }
+
+var deletionInProgressRule = regexpRule("Deletion for replicas ",
+	`^([\d,]+) for partition \S+ of topic ([\w.-]+) in progress`,
+	(*logCluster).handleDeletionInProgress)
 
 // handleDeletionInProgress handles "Deletion for replicas 1,2 for partition t-0 of topic t in progress".
 func (c *logCluster) handleDeletionInProgress(_ string, m []string) {
@@ -124,6 +149,9 @@ func (c *logCluster) handleDeletionInProgress(_ string, m []string) {
 		deletion.Awaited = logtext.Numbers(brokers)
 	}
 }
+
+var deletionResumedRule = regexpRule("Deletion of topic ", `^([\w.-]+) \(re\)started`,
+	(*logCluster).handleDeletionResumed)
 
 // handleDeletionResumed handles "Deletion of topic t (re)started".
 func (c *logCluster) handleDeletionResumed(_ string, m []string) {

@@ -107,6 +107,10 @@ func (c *logCluster) emitISRFailure(tp model.TopicPartition, description string)
 	c.remark(text)
 }
 
+var controllerISRWriteRule = regexpRule("ISR for partition ",
+	`^`+logtext.PartitionName+` updated to \[([\d,]+)\] and zkVersion updated to \[(\d+)`,
+	(*logCluster).handleControllerISRWrite)
+
 // handleControllerISRWrite handles the controller's line about a write, which doesn't name the leader:
 //
 //	ISR for partition orders-0 updated to [1,2] and zkVersion updated to [7]

@@ -12,8 +12,15 @@ import (
 // The controller and every broker log the same state at slightly different times, so a logged state
 // is applied only if it is newer than the known one.
 
+var (
+	stateChangedRule = formatRule("Partition ", "%p state changed to",
+		(*logCluster).handlePartitionState)
+	forPartitionRule = formatRule("for partition ", "%p",
+		(*logCluster).handlePartitionState)
+)
+
 // handlePartitionState handles a line that names a partition and may contain its state, such as
-// one about a LeaderAndIsr or UpdateMetadata request. The partition's name is in m[1].
+// one about a LeaderAndIsr or UpdateMetadata request.
 func (c *logCluster) handlePartitionState(text string, m []string) {
 	tp := logtext.Partition(m[1])
 	fields := scanStateFields(text)

@@ -50,6 +50,9 @@ func (c *logCluster) trackFailingLink(warning string) {
 	}
 }
 
+var brokerConnectedRule = literalRule(" for sending state change requests",
+	(*logCluster).handleBrokerConnected)
+
 // handleBrokerConnected handles the line about a successful connection. It emits a remark if that ends an
 // earlier warning.
 func (c *logCluster) handleBrokerConnected(text string, _ []string) {

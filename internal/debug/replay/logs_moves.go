@@ -13,8 +13,10 @@ import (
 // those that never finished. Package triage keeps that list, and calls a reassignment a move: its
 // PendingMove returns a partition's record, and creates the record if necessary.
 //
-// Each handler gets a line's text, and in m the submatches of the line's pattern in lineRules.
 // Kafka: KafkaController.onPartitionReassignment.
+
+var assignmentUpdateRule = regexpRule("updated assignment of partition ", `^`+logtext.PartitionName,
+	(*logCluster).handleAssignmentUpdate)
 
 // handleAssignmentUpdate handles the line that Kafka 2.4 and later log at both the start and the
 // end of a reassignment:
@@ -33,6 +35,9 @@ func (c *logCluster) handleAssignmentUpdate(text string, m []string) {
 		c.triage.EndMove(tp)
 	}
 }
+
+var reassignmentInProgressRule = formatRule("for partition ", "being reassigned %p",
+	(*logCluster).handleReassignmentInProgress)
 
 // handleReassignmentInProgress handles a state-change.log line that shows a reassignment in
 // progress. It is the only line logged for a reassignment that a new controller has inherited:
@@ -89,6 +94,10 @@ func (c *logCluster) trackReassignment(tp model.TopicPartition, assignment model
 // The remaining handlers are for releases before Kafka 2.4. Those log the same lines for a new
 // request as for one that a new controller resumes.
 
+var oldReassignmentStartRule = regexpRule("Handling reassignment of partition ",
+	`^`+logtext.PartitionName+` to new replicas ([\d,]+)`,
+	(*logCluster).handleOldReassignmentStart)
+
 // handleOldReassignmentStart handles:
 //
 //	Handling reassignment of partition orders-0 to new replicas 1,2
@@ -98,6 +107,10 @@ func (c *logCluster) handleOldReassignmentStart(_ string, m []string) {
 	c.triage.PendingMove(c.line, tp).Target = target
 }
 
+var oldReassignmentWaitRule = regexpRule("Waiting for new replicas ",
+	`^([\d,]+) for partition `+logtext.PartitionName,
+	(*logCluster).handleOldReassignmentWait)
+
 // handleOldReassignmentWait handles:
 //
 //	Waiting for new replicas 1,2 for partition orders-0 ...
@@ -106,6 +119,10 @@ func (c *logCluster) handleOldReassignmentWait(_ string, m []string) {
 	tp := logtext.Partition(m[2])
 	c.triage.PendingMove(c.line, tp).Target = target
 }
+
+var oldReassignmentLagRule = regexpRule("caught up with the leader for partition ",
+	`^`+logtext.PartitionName+`.*Replica\(s\) ([\d,]+)`,
+	(*logCluster).handleOldReassignmentLag)
 
 // handleOldReassignmentLag handles:
 //
@@ -117,6 +134,9 @@ func (c *logCluster) handleOldReassignmentLag(_ string, m []string) {
 }
 
 var namedPartition = regexp.MustCompile(logtext.PartitionName)
+
+var oldReassignmentsEndRule = literalRule(" from the list of reassigned partitions",
+	(*logCluster).handleOldReassignmentsEnd)
 
 // handleOldReassignmentsEnd handles:
 //
@@ -132,6 +152,9 @@ func (c *logCluster) handleOldReassignmentsEnd(text string, _ []string) {
 		c.triage.EndMove(logtext.Partition(name))
 	}
 }
+
+var oldReassignmentsInheritedRule = regexpRule("Partitions being reassigned: ", `^\w*Map\((.*)`,
+	(*logCluster).handleOldReassignmentsInherited)
 
 // handleOldReassignmentsInherited handles the line in which a new controller lists what it found
 // in /admin/reassign_partitions. Any reassignment that isn't listed was abandoned.

@@ -9,11 +9,14 @@ import (
 	"kstate/model"
 )
 
-// This file handles the log lines about state transitions and replica assignments. Each handler
-// gets a line's text, and in m the submatches of the line's pattern in lineRules.
+// This file handles the log lines about state transitions and replica assignments.
 //
 // The controller and every broker log the same state, at slightly different times. So the merged
 // logs contain many repeats and outdated states, some even after their topic has been deleted.
+
+// The line says "Changed" or "changed", depending on the release.
+var replicaTransitionRule = formatRule("hanged state of replica ", "%d for partition %p from %w to %w",
+	(*logCluster).handleReplicaTransition)
 
 // handleReplicaTransition handles a line such as:
 //
@@ -34,6 +37,14 @@ func (c *logCluster) handleReplicaTransition(_ string, m []string) {
 
 	c.followReplicaDeletion(tp.Topic, logtext.Number(broker), to)
 }
+
+// The line says "Changed" or "changed", and may have "state" after the partition.
+var (
+	partitionTransitionRule = formatRule("hanged partition ", "%p from %w to %w",
+		(*logCluster).handlePartitionTransition)
+	partitionStateTransitionRule = formatRule("hanged partition ", "%p state from %w to %w",
+		(*logCluster).handlePartitionTransition)
+)
 
 // handlePartitionTransition handles a line such as the following, which may go on to give the
 // partition's leader, ISR or replicas:
@@ -92,6 +103,9 @@ func (c *logCluster) enterPartitionState(
 //	orders-0 -> List(1, 2)
 //	orders-0 -> ReplicaAssignment(replicas=1,2, addingReplicas=, removingReplicas=)
 var listedReplicas = regexp.MustCompile(logtext.PartitionName + ` -> \w+\((?:replicas=)?([\d, ]*\d)(?:\)|, adding)`)
+
+var nonPreferredLeadersRule = regexpRule("Topics not in preferred replica for broker ", `^\d+ \w*\((.+)`,
+	(*logCluster).handleNonPreferredLeaders)
 
 // handleNonPreferredLeaders handles the following line, which may be the only one that lists an
 // offline partition's replicas:
