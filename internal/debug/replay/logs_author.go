@@ -96,3 +96,48 @@ func (cache authorCache) parse(text string) *author {
 	}
 	return a
 }
+
+// readAuthor records who wrote the current line, if text has an author's prefix. It returns the
+// message after the prefix.
+func (c *logCluster) readAuthor(text string) (message string) {
+	a := c.authors.parse(text)
+	if a == nil {
+		return text
+	}
+
+	message = text[a.prefixLength:]
+	c.entry.Who = a.who
+	c.recordKindOfLog(a, message)
+	c.updateController(a)
+	return message
+}
+
+// recordKindOfLog records which of Kafka's logs a line is from, judging by its prefix. The prefixes
+// in state-change.log name a broker, or a controller and its epoch. Those in controller.log have no epoch.
+func (c *logCluster) recordKindOfLog(a *author, message string) {
+	if a.isBroker || a.hasControllerEpoch() {
+		c.hasStateChangeLog = true
+		return
+	}
+
+	// The controller's network client uses a controller's prefix too, but writes to server.log.
+	isFromServerLog := strings.HasPrefix(message, "targetBrokerId=")
+	if !isFromServerLog && len(c.hasControllerLog) < maxAuthors {
+		c.hasControllerLog[a.who] = true
+	}
+}
+
+// updateController makes a line's author the current controller, if the line gives its controller
+// epoch and no later epoch is known.
+func (c *logCluster) updateController(a *author) {
+	if a.hasControllerEpoch() && a.controller.Epoch >= c.controller.Epoch {
+		c.controller = a.controller
+		c.triage.NoteEpoch(c.line, a.controller.Epoch)
+	}
+}
+
+// authorIsController reports whether the current line is attributed to a controller.
+func (c *logCluster) authorIsController() bool { return strings.HasPrefix(c.entry.Who, "controller") }
+
+// showAuthorAsObserver changes the current line's author from "controller 1" to "seen by controller 1".
+func (c *logCluster) showAuthorAsObserver() { c.entry.Who = "seen by " + c.entry.Who }

@@ -95,7 +95,8 @@ func (c *logCluster) handleRemovalFromCache(text string, m []string) {
 	}
 }
 
-// recordPendingDeletion ensures that topic is queued for deletion, and returns triage's record of the deletion.
+// recordPendingDeletion records that the current line shows an unfinished deletion of topic. It queues
+// the topic if necessary, and returns triage's record of the deletion.
 func (c *logCluster) recordPendingDeletion(topic string) *triage.Work {
 	if !c.IsQueued(topic) {
 		c.AddTopic(topic)
@@ -120,12 +121,14 @@ func (c *logCluster) completeDeletion(topic string) {
 	c.deletedTopics[topic] = true
 	c.triage.CompleteDeletion(c.line, topic)
 
-	// Partitions with a logged ISR but no logged leader are kept apart from the others.
 	maps.DeleteFunc(c.isrsWithUnnamedLeader, func(tp model.TopicPartition, _ *model.LeaderIsrAndControllerEpoch) bool {
 		return tp.Topic == topic
 	})
 	c.DropTopic(topic)
 }
+
+// isGone reports whether topic has been deleted and not created again.
+func (c *logCluster) isGone(topic string) bool { return c.deletedTopics[topic] && !c.KnowsTopic(topic) }
 
 // A topicList is a comma-separated list of topics from a log line.
 type topicList string

@@ -13,8 +13,8 @@ import (
 // This file follows the progress of a queued topic deletion through the logs. A deletion halts when
 // the controller marks its topic as ineligible, and resumes when the obstacle is gone.
 //
-// For the summary, each unfinished deletion has a record of whether it is halted, why, and which
-// brokers it waits for. recordPendingDeletion returns that record, and queues the topic if necessary.
+// The handlers fill in c.triage's record of each unfinished deletion, from which the summary says
+// whether the deletion is halted, why, and which brokers it waits for.
 //
 // Kafka: TopicDeletionManager.
 
@@ -37,12 +37,12 @@ func (c *logCluster) handleIneligibleTopics(text string, m []string) {
 
 	for topic := range listed {
 		if c.IsQueued(topic) {
-			deletion := c.recordPendingDeletion(topic)
-			deletion.Halted = true
-			deletion.Reason = "" // An earlier controller's reason may no longer hold.
+			c.recordHalt(topic, unknownHaltReason) // An earlier controller's reason may no longer hold.
 		}
 	}
 }
+
+const unknownHaltReason model.IneligibleReason = ""
 
 // haltReasons maps the first word after "due to" to the reason for a halt. Old releases log no reason.
 var haltReasons = map[string]model.IneligibleReason{
@@ -61,12 +61,17 @@ func (c *logCluster) handleDeletionsHalted(text string, m []string) {
 	c.remark(text)
 
 	for _, topic := range topics.names() {
-		deletion := c.recordPendingDeletion(topic)
-		deletion.Halted = true
-		deletion.Reason = reason
-		if reason != "" {
-			c.MarkIneligible(topic, reason)
-		}
+		c.recordHalt(topic, reason)
+	}
+}
+
+// recordHalt records that a topic's deletion has halted for the given reason.
+func (c *logCluster) recordHalt(topic string, reason model.IneligibleReason) {
+	deletion := c.recordPendingDeletion(topic)
+	deletion.Halted = true
+	deletion.Reason = reason
+	if reason != unknownHaltReason {
+		c.MarkIneligible(topic, reason)
 	}
 }
 
@@ -74,7 +79,8 @@ var deletionPostponedRule = regexpRule("Not retrying deletion of topic ", `^([\w
 	(*logCluster).handleDeletionPostponed)
 
 // handleDeletionPostponed handles "Not retrying deletion of topic t", which may be the only sign
-// of a deletion requested before the log begins. The line doesn't say why the topic is ineligible.
+// of a deletion requested before the log begins. The line doesn't say why the topic is ineligible,
+// so any reason that was logged earlier stands.
 func (c *logCluster) handleDeletionPostponed(_ string, m []string) {
 	topic := m[1]
 	c.remark(fmt.Sprintf("the deletion of %s is put off, because the topic is marked as ineligible: "+
@@ -113,6 +119,7 @@ var initialReplicaStatesRule = literalRule("Started replica state machine with i
 
 // handleInitialReplicaStates handles a new controller's "Started replica state machine with initial
 // state". No other line shows which replicas block a deletion that an earlier controller started.
+// The line lists the replicas of all topics, including those that aren't being deleted.
 // Kafka: ReplicaStateMachine.startup.
 func (c *logCluster) handleInitialReplicaStates(text string, _ []string) {
 	for _, replica := range offlineReplica.FindAllStringSubmatch(text, -1) {
@@ -127,8 +134,10 @@ func (c *logCluster) handleInitialReplicaStates(text string, _ []string) {
 var deletionRetryRule = regexpRule("Retrying delet", `^(?:e topic for|ion of) topic`,
 	(*logCluster).handleDeletionRetry)
 
-// handleDeletionRetry handles "Retrying delete topic for topic t" and "Retrying deletion of topic t".
-// Both go on to list the replicas that remain. Only the first is shown.
+// handleDeletionRetry handles these two lines, which both go on to list the replicas that remain:
+//
+//	Retrying delete topic for topic t ... (shown in the history)
+//	Retrying deletion of topic t ...      (not shown)
 func (c *logCluster) handleDeletionRetry(text string, m []string) {
 	if strings.Contains(text, "Retrying delete topic") {
 		c.remark(text)
@@ -172,8 +181,7 @@ func (c *logCluster) followReplicaDeletion(topic string, broker int32, state str
 		return
 	}
 
-	// The handlers above get the same facts from controller.log. The states are needed only if a
-	// TRACE-level state-change.log is supplied without it.
+	// This controller's controller.log, if it was supplied, gives the same facts to the handlers above.
 	if c.hasControllerLog[c.entry.Who] {
 		return
 	}
@@ -186,15 +194,12 @@ func (c *logCluster) followReplicaDeletion(topic string, broker int32, state str
 	}
 }
 
-// addBlockingBroker records that a topic's deletion is blocked by the given broker.
+// addBlockingBroker records that a topic's deletion is halted and waits for the given broker.
 func (c *logCluster) addBlockingBroker(topic string, broker int32) {
 	deletion := c.recordPendingDeletion(topic)
-
-	// Awaited changes its meaning when a deletion halts: from the brokers that are still deleting
-	// their replicas to the brokers that block the deletion.
 	if !deletion.Halted {
 		deletion.Halted = true
-		deletion.Awaited = nil
+		deletion.Awaited = nil // Those brokers were merely still deleting their replicas.
 	}
 	if !slices.Contains(deletion.Awaited, broker) {
 		deletion.Awaited = append(deletion.Awaited, broker)

@@ -13,7 +13,7 @@ import (
 //	{"leader":1,"leader_epoch":3,"isr":[1,2]}
 //	LeaderAndIsr(leader=1, leaderEpoch=3, isr=List(1, 2), zkVersion=4)
 //
-// This file finds those fields in a single pass over the line. Regular expressions would take five
+// This file finds those fields with a hand-written scanner. Regular expressions would take five
 // times as long as all the rest of a replay.
 
 // A fieldKind identifies one field of a partition's state.
@@ -25,7 +25,6 @@ const (
 	partitionEpochField
 	isrField
 	replicasField
-	isrMemberField // since Kafka 3.5, one for each member: List(BrokerState(brokerId=1, ...), ...)
 	numFieldKinds
 )
 
@@ -42,7 +41,6 @@ var fieldLabels = []fieldLabel{
 	{"ZkVersion:", partitionEpochField}, {"zkVersion=", partitionEpochField}, {"partitionEpoch=", partitionEpochField},
 	{"ISR:", isrField}, {"isr=", isrField}, {`"isr":`, isrField},
 	{"AllReplicas:", replicasField}, {"replicas=", replicasField},
-	{"brokerId=", isrMemberField},
 }
 
 // fieldLabelIndex groups the labels by the byte before their separator, so that only a few of them
@@ -65,12 +63,9 @@ type stateFields struct {
 	// tails holds the rest of the line from each field's first value on, or "" if the field is
 	// absent. The value is parsed only on demand.
 	tails [numFieldKinds]string
-
-	// isrMembers holds every value of isrMemberField, which has no entry in tails.
-	isrMembers []int32
 }
 
-// scanStateFields finds the fields in line, by looking for a label before each separator.
+// scanStateFields finds the first field of each kind in line, by looking for a label before each separator.
 func scanStateFields(line string) stateFields {
 	f := stateFields{line: line}
 	for i := 1; i < len(line); i++ {
@@ -78,25 +73,13 @@ func scanStateFields(line string) stateFields {
 			continue
 		}
 		for _, label := range fieldLabelIndex[line[i-1]] {
-			if strings.HasSuffix(line[:i+1], label.text) {
-				f.add(label.kind, line[i+1:])
+			head, tail := line[:i+1], line[i+1:]
+			if strings.HasSuffix(head, label.text) && !f.has(label.kind) && startsWithValue(label.kind, tail) {
+				f.tails[label.kind] = tail
 			}
 		}
 	}
 	return f
-}
-
-// add records a field whose value is at the start of tail.
-func (f *stateFields) add(kind fieldKind, tail string) {
-	if !startsWithValue(kind, tail) {
-		return
-	}
-
-	if kind == isrMemberField {
-		f.isrMembers = append(f.isrMembers, logtext.Number(logtext.Leading(tail, logtext.Digits)))
-	} else if !f.has(kind) {
-		f.tails[kind] = tail
-	}
 }
 
 // startsWithValue reports whether text starts with a plausible value for a field of the given kind.
@@ -112,7 +95,7 @@ func startsWithValue(kind fieldKind, text string) bool {
 
 func (f *stateFields) has(kind fieldKind) bool { return f.tails[kind] != "" }
 
-// number returns the value of the given numeric field, or notLogged if the line doesn't have it.
+// number returns the value of the given numeric field, or notLogged if it is absent or too large.
 func (f *stateFields) number(kind fieldKind) int32 {
 	if !f.has(kind) {
 		return notLogged
@@ -127,7 +110,7 @@ func (f *stateFields) number(kind fieldKind) int32 {
 // leadership returns the partition state in the line, or nil unless the line has a leader, a leader
 // epoch and an ISR. The partition epoch may be notLogged, and the controller epoch always is.
 func (f *stateFields) leadership() *model.LeaderIsrAndControllerEpoch {
-	if !f.has(leaderField) || f.number(leaderEpochField) < 0 {
+	if !f.has(leaderField) || f.number(leaderEpochField) == notLogged {
 		return nil
 	}
 	isr := f.isr()
@@ -146,17 +129,35 @@ func (f *stateFields) leadership() *model.LeaderIsrAndControllerEpoch {
 	}
 }
 
-// isr returns the ISR in the line, or nil if it is absent or empty.
+// isr returns the ISR in the line, or nil if it is absent or empty. A line normally gives the ISR
+// either as a list of IDs or member by member.
 func (f *stateFields) isr() []int32 {
-	// In a line that doesn't mention an ISR, "brokerId=" means something else.
-	mentionsISR := f.has(isrField) || strings.Contains(f.line, "isr") || strings.Contains(f.line, "ISR")
-	if !mentionsISR {
+	listed := leadingIDs(trimListOpening(f.tails[isrField]))
+	return append(listed, parseISRMembers(f.line)...)
+}
+
+// parseISRMembers returns the IDs in an ISR that is logged member by member, as since Kafka 3.5:
+//
+//	List(BrokerState(brokerId=1, ...), BrokerState(brokerId=2, ...))
+func parseISRMembers(line string) []int32 {
+	const label = "brokerId="
+	_, rest, found := strings.Cut(line, label)
+	if !found || !mentionsISR(line) {
 		return nil
 	}
 
-	// A line normally gives the ISR either as a list of IDs or member by member.
-	listed := leadingIDs(trimListOpening(f.tails[isrField]))
-	return append(listed, f.isrMembers...)
+	var ids []int32
+	for found {
+		if id := logtext.Leading(rest, logtext.Digits); id != "" {
+			ids = append(ids, logtext.Number(id))
+		}
+		_, rest, found = strings.Cut(rest, label)
+	}
+	return ids
+}
+
+func mentionsISR(line string) bool {
+	return strings.Contains(line, "isr") || strings.Contains(line, "ISR")
 }
 
 // trimListOpening removes the "[" from "[1, 2]", or the "List(" from "List(1, 2)" and the like.
@@ -172,12 +173,9 @@ func trimListOpening(list string) string {
 func (f *stateFields) replicas() []int32 {
 	tail := f.tails[replicasField]
 
-	// This label has no separator, so the scan misses it. It counts if it precedes any list that the
-	// scan found. If the scan found none, head is the whole line.
-	const label = "assigned replicas "
-	head := f.line[:len(f.line)-len(tail)]
-	if i := strings.Index(head, label); i >= 0 {
-		tail = f.line[i+len(label):]
+	// The scan misses this label, because it has no separator. The longer tail has the earlier list.
+	if _, assigned, _ := strings.Cut(f.line, "assigned replicas "); len(assigned) > len(tail) {
+		tail = assigned
 	}
 	return leadingIDs(strings.TrimPrefix(tail, "["))
 }

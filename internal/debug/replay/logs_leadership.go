@@ -34,31 +34,22 @@ func (c *logCluster) handlePartitionState(text string, m []string) {
 		c.deletedTopics[tp.Topic] = true
 		return
 	}
-
-	// A deleted topic that starts over at epoch 0 has been created again.
-	if c.deletedTopics[tp.Topic] && logged.LeaderEpoch == 0 && !c.IsQueued(tp.Topic) {
-		delete(c.deletedTopics, tp.Topic)
-		c.DropTopic(tp.Topic)
-	}
+	c.forgetDeletionIfRecreated(tp.Topic, logged)
 	if c.isGone(tp.Topic) {
 		return
 	}
 
-	known := c.Leadership(tp)
-	if known != nil && c.wasRecreated(tp, logged, known) {
-		known = nil // That was the state of an earlier partition with the same name.
-	}
-
+	known := c.leadershipUnlessRecreated(tp, logged)
 	if isNewerState(logged, known) {
 		if c.controllerRelaysISR(text, known, logged) {
-			c.entry.Who = "seen by " + c.entry.Who // as in "seen by controller 1"
+			c.showAuthorAsObserver()
 		}
 		c.changeLeadership(tp, known, logged)
 	}
 
 	// Even a line that only repeats the known state may be the first to list the replicas.
-	isOutdated := known != nil && isNewerState(known, logged)
-	if !isOutdated && !c.IsQueued(tp.Topic) {
+	isBeingDeleted := c.IsQueued(tp.Topic)
+	if !isBeingDeleted && !mayBeOlderState(logged, known) {
 		c.updateReplicas(tp, fields.replicas())
 	}
 }
@@ -67,9 +58,8 @@ func (c *logCluster) handlePartitionState(text string, m []string) {
 // that the partition's leader made, possibly long before. Such a change keeps the leader epoch.
 func (c *logCluster) controllerRelaysISR(text string, before, after *model.LeaderIsrAndControllerEpoch) bool {
 	sameLeaderEpoch := before != nil && after.LeaderEpoch == before.LeaderEpoch
-	loggedByController := strings.HasPrefix(c.entry.Who, "controller")
 	isControllersOwnWrite := strings.HasPrefix(text, "ISR for")
-	return sameLeaderEpoch && loggedByController && !isControllersOwnWrite
+	return sameLeaderEpoch && c.authorIsController() && !isControllersOwnWrite
 }
 
 // changeLeadership emits an entry for a partition's new leader and ISR, and stores them.
@@ -80,13 +70,15 @@ func (c *logCluster) changeLeadership(tp model.TopicPartition, before, after *mo
 
 	c.ensurePartition(tp, after.ISR...)
 	c.PutLeadership(tp, after)
-	if c.IsQueued(tp.Topic) {
-		return
+	if isBeingDeleted := c.IsQueued(tp.Topic); !isBeingDeleted {
+		c.inferPartitionState(tp, after.Leader)
 	}
+}
 
-	// Infer the partition's state, because its transition may be in a missing log or below the log
-	// level. Without a leader, the partition could be either offline or about to be deleted.
-	if after.Leader >= 0 {
+// inferPartitionState sets tp's state from its leader, because the transition itself may be in a missing
+// log or below the log level. Without a leader, tp could be either offline or about to be deleted.
+func (c *logCluster) inferPartitionState(tp model.TopicPartition, leader int32) {
+	if leader >= 0 {
 		c.PutPartitionState(tp, model.OnlinePartition)
 	} else if c.PartitionState(tp) != model.OfflinePartition {
 		c.PutPartitionState(tp, model.NoPartitionState)
@@ -110,8 +102,13 @@ func isNewerState(state, other *model.LeaderIsrAndControllerEpoch) bool {
 		return true
 	case state.LeaderEpoch != other.LeaderEpoch:
 		return state.LeaderEpoch > other.LeaderEpoch
-	case state.PartitionEpoch >= 0 && other.PartitionEpoch >= 0:
+	case state.PartitionEpoch > notLogged && other.PartitionEpoch > notLogged:
 		return state.PartitionEpoch > other.PartitionEpoch
 	}
 	return !slices.Equal(state.ISR, other.ISR)
+}
+
+// mayBeOlderState reports whether other, which may be nil, counts as newer than state.
+func mayBeOlderState(state, other *model.LeaderIsrAndControllerEpoch) bool {
+	return other != nil && isNewerState(other, state)
 }

@@ -1,18 +1,18 @@
 package replay
 
 import (
-	"regexp"
-	"slices"
-
 	"kstate/internal/debug/journal"
 	"kstate/internal/logs/logtext"
 	"kstate/model"
 )
 
-// This file handles the log lines about state transitions and replica assignments.
+// This file handles the log lines about the state transitions of partitions and replicas.
 //
 // The controller and every broker log the same state, at slightly different times. So the merged
 // logs contain many repeats and outdated states, some even after their topic has been deleted.
+
+// noTransitionReason is the reason for a logged transition, since Kafka logs none.
+const noTransitionReason = ""
 
 // The line says "Changed" or "changed", depending on the release.
 var replicaTransitionRule = formatRule("hanged state of replica ", "%d for partition %p from %w to %w",
@@ -27,10 +27,10 @@ func (c *logCluster) handleReplicaTransition(_ string, m []string) {
 	from, to := m[3], m[4]
 	replica := tp.String() + "@" + broker // as in "orders-0@1"
 
-	// Another log may have been quicker to say that the topic's deletion is complete. Playing the
-	// transition then brings the topic back, so it has to be dropped again.
+	// Playing a transition adds its topic to the cluster. If another log has already shown that the
+	// topic's deletion is complete, the removal of a replica must not bring the topic back.
 	wasGone := c.isGone(tp.Topic)
-	c.playStep(journal.Transition(replica, from, to, ""))
+	c.playStep(journal.Transition(replica, from, to, noTransitionReason))
 	if wasGone && to == model.NonExistentReplica.String() {
 		c.DropTopic(tp.Topic)
 	}
@@ -53,9 +53,9 @@ var (
 func (c *logCluster) handlePartitionTransition(text string, m []string) {
 	tp := logtext.Partition(m[1])
 	from, to := m[2], m[3]
-	transition, ok := journal.Transition(tp.String(), from, to, "").(*model.MovePartition)
-	if !ok {
-		return // The partition's name or a state is invalid.
+	transition := parsePartitionTransition(tp, from, to)
+	if transition == nil {
+		return
 	}
 	fields := scanStateFields(text)
 	transition.Leadership = fields.leadership()
@@ -73,6 +73,12 @@ func (c *logCluster) handlePartitionTransition(text string, m []string) {
 	c.enterPartitionState(tp, transition.To, transition.Leadership)
 }
 
+// parsePartitionTransition returns tp's transition between the named states, or nil if any name is invalid.
+func parsePartitionTransition(tp model.TopicPartition, from, to string) *model.MovePartition {
+	transition, _ := journal.Transition(tp.String(), from, to, noTransitionReason).(*model.MovePartition)
+	return transition
+}
+
 // enterPartitionState records what follows from tp's transition to the given state. The logged
 // leader and ISR are nil if the line didn't have them.
 func (c *logCluster) enterPartitionState(
@@ -84,48 +90,12 @@ func (c *logCluster) enterPartitionState(
 		c.deletedTopics[tp.Topic] = true
 
 	case model.NewPartition:
-		// Forget any earlier partition with the same name.
-		c.triage.EndDeletion(tp.Topic)
-		delete(c.deletedTopics, tp.Topic)
-		c.PutLeadership(tp, nil)
-		delete(c.isrsWithUnnamedLeader, tp)
+		c.forgetEarlierPartition(tp)
 
 	default:
 		if logged != nil && isNewerState(logged, c.Leadership(tp)) {
 			c.ensurePartition(tp, logged.ISR...)
 			c.PutLeadership(tp, logged)
 		}
-	}
-}
-
-// listedReplicas captures a partition and its replicas from a map entry in either of these forms:
-//
-//	orders-0 -> List(1, 2)
-//	orders-0 -> ReplicaAssignment(replicas=1,2, addingReplicas=, removingReplicas=)
-var listedReplicas = regexp.MustCompile(logtext.PartitionName + ` -> \w+\((?:replicas=)?([\d, ]*\d)(?:\)|, adding)`)
-
-var nonPreferredLeadersRule = regexpRule("Topics not in preferred replica for broker ", `^\d+ \w*\((.+)`,
-	(*logCluster).handleNonPreferredLeaders)
-
-// handleNonPreferredLeaders handles the following line, which may be the only one that lists an
-// offline partition's replicas:
-//
-//	Topics not in preferred replica for broker 1 Map(orders-0 -> List(1, 2))
-func (c *logCluster) handleNonPreferredLeaders(_ string, m []string) {
-	entries := m[1]
-	for _, entry := range listedReplicas.FindAllStringSubmatch(entries, -1) {
-		tp := logtext.Partition(entry[1])
-		replicas := entry[2]
-		if c.PartitionState(tp) == model.OfflinePartition && !c.IsQueued(tp.Topic) {
-			c.updateReplicas(tp, logtext.Numbers(replicas))
-		}
-	}
-}
-
-// updateReplicas sets tp's replica assignment. It does nothing if replicas is nil.
-func (c *logCluster) updateReplicas(tp model.TopicPartition, replicas []int32) {
-	if replicas != nil && !slices.Equal(replicas, c.Assignment(tp).Replicas) {
-		c.ensurePartition(tp)
-		c.UpdateAssignment(tp, model.ReplicaAssignment{Replicas: replicas})
 	}
 }
