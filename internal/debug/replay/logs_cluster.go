@@ -9,7 +9,7 @@ import (
 )
 
 // A logCluster reconstructs a cluster's state from the logs of Kafka 0.11 to 3.9, and emits an Entry
-// to its player for each line of interest. Pass the lines to read, in the order of their times.
+// to its player for each line of interest. Call its read method for each line, oldest first.
 type logCluster struct {
 	*partialCluster // the state that the logs have shown so far
 

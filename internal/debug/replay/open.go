@@ -33,47 +33,47 @@ func Open(input userfile.Source) (*Source, error) {
 	return recordings.open(input)
 }
 
-// openAny opens the given files as a journal, a bundle or a set of Kafka logs, depending on their
-// contents. It passes notes about minor problems in the logs to warn.
-func openAny(ctx context.Context, files []userfile.Source, opt kafkalog.Options, warn func(string)) (*Source, error) {
-	if source, err := openPlainJournal(files[0]); err == nil && len(files) == 1 {
-		return source, nil
+// openAnyFiles opens the given files as a journal, a bundle or a set of Kafka logs, depending on their
+// contents. It passes notes about minor problems in the logs to notify.
+func openAnyFiles(
+	ctx context.Context, files []userfile.Source, opt kafkalog.Options, notify func(string),
+) (*Source, error) {
+	isOneFile := len(files) == 1
+	if isOneFile {
+		if source, err := openPlainJournal(files[0]); err == nil {
+			return source, nil
+		}
 	}
 
-	// A pipe can't be reread, so one pass both parses the logs and sets aside the files of any
-	// recording. Once a recording has turned up, the remaining files don't need to be parsed.
+	// A pipe can't be reread, so one pass both parses the logs and sets aside the files of any recording.
 	recordings := newRecordingFiles()
-	opt.Divert = func(f *userfile.File) (skipParsing bool, err error) {
-		skipParsing = isRecordingFile(f) || len(recordings.names()) > 0
-		return skipParsing, recordings.add(f)
-	}
+	opt.Divert = recordings.divert
 	logs, err := readLogs(ctx, files, opt)
 	if err != nil {
 		return nil, err
 	}
 
-	if names := recordings.names(); len(names) > 0 {
-		logs.Close()
-		if len(files) > 1 {
-			return nil, fmt.Errorf("%s: %w", names[0], ErrNotAlone)
-		}
-		return recordings.open(files[0])
+	// Without a recording, several files can only be meant as logs, even if none has a timestamp.
+	names := recordings.names()
+	hasRecording := len(names) > 0
+	if !hasRecording && (!isOneFile || logs.hasTimedLine()) {
+		return logs.source(ctx, notify), nil
 	}
 
-	// Several files can only be meant as logs, even if none has a line with a timestamp.
-	firstLineAt, _ := logs.Extent()
-	if firstLineAt != 0 || len(files) > 1 {
-		return logs.source(ctx, warn), nil
-	}
-
-	// The one file is neither a recording nor a log. Return the most specific error.
 	defer logs.Close()
-	if recordings.readErr == nil {
-		if err := whyNoLines(logs); err != nil {
-			return nil, err
-		}
+	switch {
+	case !hasRecording:
+		return nil, whyNothingToReplay(files[0].Name, logs, recordings)
+	case !isOneFile:
+		return nil, fmt.Errorf("%s: %w", names[0], ErrNotAlone)
 	}
-	return recordings.open(files[0]) // fails with the read error, or else with a general one
+	return recordings.open(files[0])
+}
+
+// hasTimedLine reports whether any line of the logs has a timestamp.
+func (logs *parsedLogs) hasTimedLine() bool {
+	firstLineAt, _ := logs.Extent()
+	return firstLineAt != 0
 }
 
 // openPlainJournal opens input as a journal file, without looking for one inside an archive or a
@@ -87,7 +87,7 @@ func openPlainJournal(input userfile.Source) (*Source, error) {
 // resolveLink returns the target of path if it is a symbolic link, and path itself otherwise. A
 // journal's rotated files are stored next to the target.
 func resolveLink(path string) string {
-	if _, err := os.Readlink(path); err != nil {
+	if !isSymlink(path) {
 		return path
 	}
 
@@ -98,14 +98,21 @@ func resolveLink(path string) string {
 	return target
 }
 
-// whyNoLines returns an error explaining why the logs contain no replayable lines, or nil if there
-// is no specific reason.
-func whyNoLines(logs *parsedLogs) error {
-	if reason := logs.Unread(); reason != "" {
-		return errors.New(reason)
+func isSymlink(path string) bool {
+	_, err := os.Readlink(path)
+	return err == nil
+}
+
+// whyNothingToReplay returns the most specific error for a path that holds neither a recording nor a log.
+func whyNothingToReplay(path string, logs *parsedLogs, recordings *recordingFiles) error {
+	if recordings.readErr != nil {
+		return recordings.readErr
+	}
+	if whyUnread := logs.Unread(); whyUnread != "" {
+		return errors.New(whyUnread)
 	}
 
-	// The user may have pasted a known Kafka error message without its timestamp.
+	// The user may have pasted Kafka's warnings or errors without their timestamps.
 	if explanation := triage.Explain(logs.Untimed); explanation != "" {
 		message := fmt.Sprintf("%s has no line with a time, so it can't be replayed. %s", logs.name, explanation)
 		return errors.New(text.Printable(message))
@@ -113,5 +120,5 @@ func whyNoLines(logs *parsedLogs) error {
 	if logs.UntimedWarning {
 		return fmt.Errorf("%s has no line with a time: give the log itself", logs.name)
 	}
-	return nil
+	return recordings.whyNoRecording(path)
 }

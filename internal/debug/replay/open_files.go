@@ -70,6 +70,13 @@ func (r *recordingFiles) add(f *userfile.File) error {
 	return nil
 }
 
+// divert is add for use as kafkalog.Options.Divert. Once a recording has turned up, the remaining
+// files don't need to be parsed as logs.
+func (r *recordingFiles) divert(f *userfile.File) (skipParsing bool, err error) {
+	skipParsing = isRecordingFile(f) || len(r.names()) > 0
+	return skipParsing, r.add(f)
+}
+
 // addJournalFile keeps an unpacked UTF-8 copy of as much of f as can be read.
 func (r *recordingFiles) addJournalFile(f *userfile.File) error {
 	readable, damage := f.AsUTF8().Copy()
@@ -94,7 +101,7 @@ func (r *recordingFiles) addBundleFile(f *userfile.File) error {
 func (r *recordingFiles) names() []string {
 	var names []string
 	for dir, files := range r.bundles {
-		// Only the metadata file shows that a directory is a bundle.
+		// Only versionsFile shows that a directory is a bundle.
 		if _, isBundle := files[versionsFile]; isBundle {
 			names = append(names, dir)
 		}

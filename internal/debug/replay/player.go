@@ -5,12 +5,8 @@ import (
 	"context"
 	"errors"
 
-	"kstate/internal/cluster/state"
-	"kstate/internal/config"
-	"kstate/internal/logs/kafkalog"
 	"kstate/internal/util/progress"
 	"kstate/model"
-	"kstate/model/frame"
 	"kstate/model/history"
 )
 
@@ -28,26 +24,23 @@ type Player struct {
 	forDashboard bool                           // also derive details that only the dashboard shows
 
 	// Set by the source during playback.
-	cluster        clusterState
-	settings       []model.SettingValue // the recorded controller's settings
-	bundleSettings *config.Broker       // the settings given when a bundle was made
-	bundleAnswers  state.BrokerAnswers  // the broker responses stored in a bundle
-	operatorNote   string               // a note for the operator that isn't about missing data
-	summary        []frame.SummaryEntry // the summary of Kafka's logs, once they have been played
+	cluster clusterState
+	sourceDetails
 
 	// The progress of playback.
 	ctx          context.Context
-	now          int64  // the time of the latest entry
-	firstTreeAt  int64  // the time of the first znode tree; 0 if there has been none
-	position     uint64 // the number of entries emitted
-	warningCount int    // the number of warnings, except those about a half-written ("torn") end of a file
-	err          error  // why playback must stop
+	task         *progress.Task // counts the entries for the progress display
+	now          int64          // the time of the latest entry
+	position     uint64         // the number of entries emitted
+	warningCount int            // the number of warnings, except those of tornWarningKind
+	err          error          // why playback must stop
 }
 
 // A clusterState tracks the state of the cluster while a Source is being played.
 type clusterState interface {
-	// annotate adds the cluster's current state to r: a checksum in r.Digest, if the source has
-	// checksums, and a snapshot in r.Before, at least if needsSnapshot is true.
+	// annotate adds the cluster's current state to r. If the source has checksums, it sets r.Digest.
+	// It must put a snapshot in r.Before if needsSnapshot is true. It may also do so unasked, as after
+	// a change that the entries don't show.
 	annotate(r *history.Record, needsSnapshot bool)
 
 	// leadership returns a partition's current leader and ISR, or nil if they are unknown.
@@ -62,17 +55,8 @@ func (p *Player) play(s *Source) error {
 	p.cluster = newPartialCluster() // until the source installs its own
 	p.ctx = cmp.Or(s.ctx, context.Background())
 
-	task := progress.Begin(p.ctx, "reading the history", progress.Records)
-	defer task.End()
-
-	// Wrap the consumer so that each entry counts as progress and checks for cancellation.
-	consume := p.visit
-	p.visit = func(e *Entry) error {
-		task.Add(1)
-		canceled := p.ctx.Err()
-		err := consume(e)
-		return cmp.Or(canceled, err)
-	}
+	p.task = progress.Begin(p.ctx, "reading the history", progress.Records)
+	defer p.task.End()
 
 	err := s.Play(p)
 	if err == nil {
@@ -97,13 +81,32 @@ func (p *Player) emit(e Entry) {
 	p.now = e.At
 	p.position++
 	e.Position = p.position
-	p.err = p.visit(&e)
+	p.deliver(&e)
 }
+
+// emitMarker passes the start or end of a group of entries to the consumer. Only the dashboard gets
+// markers, so they don't advance the position, which must match the one in Source.Lines.
+func (p *Player) emitMarker(marker *model.Remarked, at int64) {
+	if p.err == nil && !p.isPastEnd(at) {
+		p.deliver(&Entry{Record: history.Record{Position: p.position, At: at, Input: marker}})
+	}
+}
+
+// deliver passes e to the consumer. Playback stops if it has been canceled or the consumer fails.
+func (p *Player) deliver(e *Entry) {
+	p.task.Add(1)
+	canceled := p.ctx.Err()
+	err := p.visit(e)
+	p.err = cmp.Or(canceled, err)
+}
+
+// tornWarningKind is the kind of a warning about the half-written end of a file. Nothing else is missing.
+const tornWarningKind = "torn"
 
 // Warn emits a warning that data is damaged or missing at the current point in the history. The
 // kind is a word such as "torn", "damaged" or "missing".
 func (p *Player) Warn(kind, text string) {
-	if kind != string(kafkalog.Torn) {
+	if kind != tornWarningKind {
 		p.warningCount++
 	}
 

@@ -2,7 +2,6 @@ package replay
 
 import (
 	"context"
-	"fmt"
 	"time"
 
 	"kstate/internal/cluster/source"
@@ -49,13 +48,13 @@ func OpenRecording(ctx context.Context, opt RecordingOptions) (*Recording, error
 		return openTransactions(ctx, opt)
 	}
 
-	s, err := openFiles(ctx, opt)
+	s, err := openSource(ctx, opt)
 	if err != nil {
 		return nil, err
 	}
-	s.ctx = ctx
+	s.ctx = ctx // so that canceling ctx stops any playback of s
 
-	latest, err := referenceTime(s, opt)
+	latest, err := checkTimes(s, opt.From, opt.To, opt.At)
 	if err != nil {
 		return nil, err
 	}
@@ -70,64 +69,16 @@ func OpenRecording(ctx context.Context, opt RecordingOptions) (*Recording, error
 	return &Recording{Source: s, Span: span, At: at}, nil
 }
 
-// openFiles opens the journal, bundle or Kafka logs that opt specifies.
-func openFiles(ctx context.Context, opt RecordingOptions) (*Source, error) {
+// openSource opens the journal, bundle or Kafka logs that opt specifies.
+func openSource(ctx context.Context, opt RecordingOptions) (*Source, error) {
 	topic := znode.ParsePath(opt.OnlyPath).Topic // empty for all topics
 	switch {
 	case opt.Logs != nil:
 		return Logs(ctx, opt.Logs, topic, time.Local, opt.Notify)
 	case opt.Files != nil:
-		return openAny(ctx, opt.Files, kafkalog.Options{Zone: time.Local, About: topic}, opt.Notify)
+		return openAnyFiles(ctx, opt.Files, kafkalog.Options{Zone: time.Local, About: topic}, opt.Notify)
 	}
 	return Open(opt.File)
-}
-
-// referenceTime returns the latest time that a time of day in opt, such as "14:30", can refer to.
-// That depends on when s ends. Finding the end takes a whole playback, so it is done only if opt has
-// a time of day. referenceTime fails if opt has a zxid, which s can't be searched for.
-func referenceTime(s *Source, opt RecordingOptions) (time.Time, error) {
-	var endMillis int64
-	for _, text := range []string{opt.From, opt.To, opt.At} {
-		point, _ := source.ParseMoment(text) // a syntax error is reported when text is parsed again
-		if point.IsZxid {
-			return time.Time{}, fmt.Errorf("%s: only ZooKeeper's data can be searched by zxid; give a time", text)
-		}
-
-		isTimeOfDay := point.Daily
-		if isTimeOfDay && endMillis == 0 {
-			var err error
-			endMillis, err = s.EndMillis()
-			if err != nil {
-				return time.Time{}, err
-			}
-		}
-	}
-	return source.Latest(time.UnixMilli(endMillis), time.Now()), nil
-}
-
-// parseTimeSpan parses the range between two times, either of which may be empty. A time of day is
-// resolved relative to latest.
-func parseTimeSpan(latest time.Time, fromText, toText string) (Span, error) {
-	from, to, err := source.ParseRange(latest, fromText, toText)
-	if err != nil {
-		return Span{}, err
-	}
-
-	var span Span
-	if from != nil {
-		span.From = from.Time.UnixMilli()
-	}
-	if to != nil {
-		span.To = to.Time.UnixMilli()
-	}
-	return span, nil
-}
-
-// parseOpeningPoint parses a time or a zxid, as the start of an open-ended range. It returns nil if
-// text is empty.
-func parseOpeningPoint(latest time.Time, text string) (*source.Moment, error) {
-	start, _, err := source.ParseRange(latest, text, "")
-	return start, err
 }
 
 // IsAfterOpening reports whether e comes after r.At, the point in the recording where the dashboard opens.
@@ -145,6 +96,6 @@ func (r *Recording) IsAfterOpening(e *Entry) bool {
 	if !ok {
 		return false
 	}
-	parsed, _ := source.ParseMoment(write.Zxid)
-	return parsed.Zxid > r.At.Zxid
+	parsed, err := source.ParseMoment(write.Zxid)
+	return err == nil && parsed.Zxid > r.At.Zxid
 }

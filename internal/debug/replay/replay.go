@@ -3,9 +3,9 @@ package replay
 import (
 	"context"
 
+	"kstate/internal/cluster/state"
+	"kstate/internal/config"
 	"kstate/internal/logs/triage"
-	"kstate/internal/query"
-	"kstate/internal/util/pipeline"
 	"kstate/model"
 	"kstate/model/frame"
 	"kstate/model/history"
@@ -17,7 +17,18 @@ type Source struct {
 	Mode frame.Mode          // ReplayMode for a journal that kstate can rerun; otherwise TraceMode
 	Play func(*Player) error // sends the whole history to the player, oldest entry first
 
-	ctx context.Context // cancels playback and receives its progress; may be nil
+	ctx context.Context // cancels playback and receives its progress; nil for context.Background
+}
+
+// sourceDetails holds what a playback reveals about a Source, apart from its entries. Each kind of
+// source sets only the fields that it knows.
+type sourceDetails struct {
+	settings       []model.SettingValue // the recorded controller's settings
+	bundleSettings *config.Broker       // the settings given when a bundle was made
+	bundleAnswers  state.BrokerAnswers  // the broker responses stored in a bundle
+	operatorNote   string               // a note for the operator that isn't about missing data
+	summary        []frame.SummaryEntry // the summary of Kafka's logs, once they have been played
+	firstTreeAt    int64                // the time of the first znode tree; 0 if there has been none
 }
 
 // An Entry is one record produced by playing a Source. It holds either a step that the controller
@@ -46,40 +57,4 @@ func (s *Source) EndMillis() (int64, error) {
 	p := &Player{visit: func(*Entry) error { return nil }}
 	err := p.play(s)
 	return p.now, err
-}
-
-// Lines calls yield with a line for each record in the span, and returns a summary of the span. Only
-// Kafka's logs provide a summary. Warnings about damaged or missing data are included even if they
-// precede the span.
-//
-// The calls to yield run on a separate goroutine, because printing the log of an outage takes nearly
-// as long as analyzing it.
-func (s *Source) Lines(span Span, yield func(*Line) error) ([]frame.SummaryEntry, error) {
-	p := &Player{from: span.From, to: span.To}
-	p.onResult = p.emitIfStepFailed
-
-	produceLines := func(put pipeline.Put[*Line]) error {
-		p.visit = func(e *Entry) error {
-			if e.At < span.From && !isRecordingWarning(e) {
-				return nil
-			}
-			line := lineOf(e)
-			textBytes := len(line.What)
-			return put(line, textBytes)
-		}
-		return p.play(s)
-	}
-
-	err := pipeline.Run(produceLines, yield)
-	return p.summary, err
-}
-
-// emitIfStepFailed emits a failed step a second time, with its result. The first entry for a step is
-// emitted before the result is known.
-func (p *Player) emitIfStepFailed(step model.Step, result model.Result) {
-	record := history.Record{At: result.At, Step: step, Result: &result}
-	failed := query.Record{Record: &record}.Bad()
-	if failed {
-		p.emit(Entry{Record: record})
-	}
 }

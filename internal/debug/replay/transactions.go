@@ -14,102 +14,79 @@ import (
 // its snapshot of the cluster and the state transitions inferred from it.
 const BytesPerTransaction = 10_000
 
+// A transactionHistory is the part of ZooKeeper's transaction logs that the user chose to replay.
+type transactionHistory struct {
+	dir        *datadir.Dir
+	zxids      source.Span    // the transactions to play
+	selection  znodeSelection // the znodes to play
+	inferSteps bool           // also infer what the controller did, from its writes
+
+	// Only the last maxWrites writes up to openingZxid are played, and all later ones. 0 means no limit.
+	maxWrites   int
+	openingZxid int64
+}
+
 // openTransactions opens ZooKeeper's snapshots and transaction logs as a Recording.
 func openTransactions(ctx context.Context, opt RecordingOptions) (*Recording, error) {
 	data, err := source.OpenDataDir(opt.ZooKeeperData, opt.Chroot, opt.At)
 	if err != nil {
 		return nil, err
 	}
-	if err := checkChrootHasCluster(data, opt.At); err != nil {
-		return nil, err
+
+	// At a point in the past, it is no error that ZooKeeper holds no cluster at all yet.
+	beforeAnyCluster := opt.At != "" && len(data.Roots) == 0
+	if !beforeAnyCluster && !slices.Contains(data.Roots, data.Chroot) {
+		return nil, fmt.Errorf("%s has no cluster under %s%s: pass --chroot",
+			data, chrootZnode(data.Chroot), data.ChrootHint())
 	}
 
-	// Copy what playback needs, so that it doesn't keep the znode tree in data alive.
-	dir := data.Dir
-	chroot := data.Chroot
-	openingZxid := data.Moment.Zxid
-
-	played, shown, err := transactionRanges(dir, opt)
+	zxids, err := source.SpanOf(data.Dir, opt.From, opt.To)
 	if err != nil {
 		return nil, err
 	}
-	at, err := parseOpeningPoint(source.LatestIn(dir), opt.At)
+	opensAt, err := parseOpeningPoint(source.LatestIn(data.Dir), opt.At)
 	if err != nil {
 		return nil, err
 	}
 
-	play := func(p *Player) error {
-		t := &transactionPlayer{
-			describer:  newDescriber(chroot),
-			player:     p,
-			inferSteps: opt.InferTransitions,
-			onlyPath:   opt.OnlyPath,
-			window:     writeWindow{size: opt.MaxTransactions, lastZxid: openingZxid},
-		}
-		return t.play(dir, played)
+	// A single partition's history needs its initial state even if the time range has no
+	// transactions. So play one more transaction at the start, but don't show it.
+	var shown Span
+	if fromMillis, isTime := rangeStartMillis(data.Dir, opt); isTime && opt.OnlyPath != "" {
+		zxids.From = max(1, zxids.From-1) // Zxids start at 1.
+		shown.From = fromMillis
 	}
-	s := &Source{Name: dir.String(), Mode: frame.TraceMode, Play: play, ctx: ctx}
-	return &Recording{Source: s, Span: shown, At: at}, nil
+
+	// Don't keep data itself, because it holds a whole znode tree.
+	h := &transactionHistory{
+		dir:         data.Dir,
+		zxids:       zxids,
+		selection:   znodeSelection{chroot: data.Chroot, onlyPath: opt.OnlyPath},
+		inferSteps:  opt.InferTransitions,
+		maxWrites:   opt.MaxTransactions,
+		openingZxid: data.Moment.Zxid,
+	}
+	s := &Source{Name: data.Dir.String(), Mode: frame.TraceMode, Play: h.playTo, ctx: ctx}
+	return &Recording{Source: s, Span: shown, At: opensAt}, nil
 }
 
-// checkChrootHasCluster returns an error if there is no Kafka cluster under the chosen chroot:
-//
-//	... has no cluster under /a; there are Kafka trees under /b, /c: pass --chroot
-//
-// If the user chose a point in the past, it is no error that ZooKeeper holds no cluster at all yet.
-func checkChrootHasCluster(data *source.DataDir, at string) error {
-	beforeAnyCluster := at != "" && len(data.Roots) == 0
-	if beforeAnyCluster || slices.Contains(data.Roots, data.Chroot) {
-		return nil
+// rangeStartMillis returns the time at which opt's range starts, if the user gave a time and not a zxid.
+func rangeStartMillis(dir *datadir.Dir, opt RecordingOptions) (millis int64, isTime bool) {
+	from, _, err := source.ParseRange(source.LatestIn(dir), opt.From, opt.To)
+	if err != nil || from == nil || from.IsZxid {
+		return 0, false
 	}
-	return fmt.Errorf("%s has no cluster under %s%s: pass --chroot", data, chrootZnode(data.Chroot), data.ChrootHint())
+	return from.Time.UnixMilli(), true
 }
 
-// chrootZnode returns the path of the znode at the chroot, which is "/" if chroot is empty.
-func chrootZnode(chroot string) string { return max(chroot, "/") }
-
-// transactionRanges returns the range of zxids to play, and the time range to show. The latter is
-// unbounded unless some of what is played must be hidden.
-func transactionRanges(dir *datadir.Dir, opt RecordingOptions) (played source.Span, shown Span, err error) {
-	played, err = source.SpanOf(dir, opt.From, opt.To)
-	if err != nil {
-		return source.Span{}, Span{}, err
+// playTo plays the transactions to p.
+func (h *transactionHistory) playTo(p *Player) error {
+	t := &transactionPlayer{
+		player:     p,
+		describer:  newDescriber(h.selection.chroot),
+		selection:  h.selection,
+		window:     writeWindow{size: h.maxWrites, lastZxid: h.openingZxid},
+		inferSteps: h.inferSteps,
 	}
-
-	from, _, _ := source.ParseRange(source.LatestIn(dir), opt.From, opt.To) // SpanOf has checked the range
-	startsAtTime := from != nil && !from.IsZxid
-	if opt.OnlyPath != "" && startsAtTime {
-		// A single partition's history needs its initial state even if the time range has no
-		// transactions. So play one more transaction at the start, but don't show it.
-		played.From = max(1, played.From-1)
-		shown.From = from.Time.UnixMilli()
-	}
-	return played, shown, nil
-}
-
-// A writeWindow saves memory by limiting how much is played before the point at which the dashboard
-// opens. It holds the last successful writes up to that point. Playback skips all that precedes them.
-type writeWindow struct {
-	size     int     // the number of writes to keep; 0 for no limit
-	lastZxid int64   // the point at which the dashboard opens
-	zxids    []int64 // the writes to keep, oldest first
-}
-
-// add slides the window forward over txn. It must see all transactions before includes is called.
-func (w *writeWindow) add(txn *datadir.Txn) {
-	isWrite := !txn.Failed && len(txn.Ops) > 0
-	if w.size <= 0 || !isWrite || txn.Zxid > w.lastZxid {
-		return
-	}
-
-	if len(w.zxids) == w.size {
-		w.zxids = w.zxids[1:]
-	}
-	w.zxids = append(w.zxids, txn.Zxid)
-}
-
-// includes reports whether the transaction with the given zxid should be played.
-func (w *writeWindow) includes(zxid int64) bool {
-	allWritesFit := w.size == 0 || len(w.zxids) < w.size
-	return allWritesFit || zxid >= w.zxids[0]
+	return t.play(h.dir, h.zxids)
 }

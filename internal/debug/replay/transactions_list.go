@@ -6,6 +6,7 @@ import (
 
 	"kstate/internal/cluster/source"
 	"kstate/internal/zk/datadir"
+	"kstate/model/history"
 )
 
 // ListTransactions reports, in order, each ZooKeeper transaction in dir that opt selects and each
@@ -78,10 +79,19 @@ func (t *Transaction) Who() string {
 
 // Text returns the transaction's effect for display, with any caveat: "(lost) broker 2 registers".
 func (t *Transaction) Text() string {
-	if t.Doubt != "" {
+	if t.mayBeUncommitted() {
 		return "(" + t.Doubt + ") " + t.What
 	}
 	return t.What
+}
+
+func (t *Transaction) mayBeUncommitted() bool { return t.Doubt != "" }
+
+// toRecord returns t as the record of a write to the given znodes. If the transaction may not have taken
+// effect, the record is marked as inferred, so that it is shown as uncertain.
+func (t *Transaction) toRecord(paths []string) history.Record {
+	write := &history.Written{Who: t.Who(), What: t.Text(), Zxid: t.Zxid, Session: t.Session, Paths: paths}
+	return history.Record{At: t.At, Input: write, Inferred: t.mayBeUncommitted()}
 }
 
 // A TransactionOp is one operation in a ZooKeeper multi transaction.
