@@ -46,14 +46,17 @@ func (rp *remedyPlanner) timelyPlans(plans []Plan) (timely []Plan) {
 
 // A hintKey identifies a hint in remedyPlanner.hintCache.
 type hintKey struct {
-	plan   finding.RemedyKey
-	target string // the Target as text, because its lists of flags are not comparable
+	plan finding.RemedyKey
+
+	// These are text, because lists are not comparable. The key of a plan leaves out its caveats.
+	caveats string
+	target  string
 }
 
 // cachedHint returns the hint for p, with commands that are aimed at target. Choosing precautions
 // scans the whole cluster, which is too slow to repeat for every frame of the dashboard.
 func (rp *remedyPlanner) cachedHint(p Plan, target Target) finding.Remedy {
-	key := hintKey{plan: p.Key(), target: fmt.Sprintf("%q", target)}
+	key := hintKey{plan: p.Key(), caveats: fmt.Sprintf("%q", p.caveats), target: fmt.Sprintf("%q", target)}
 	if hint, ok := rp.hintCache[key]; ok {
 		return hint
 	}
