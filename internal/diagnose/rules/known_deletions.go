@@ -109,7 +109,8 @@ func (c *knownCluster) startMayTruncateOthers(tp model.TopicPartition, mayHaveRe
 }
 
 // suspectsDeletion looks up topic in halfDeleted, for use in a finding. It ignores a topic that may lack
-// leaders only because the controller has yet to elect them.
+// leaders only because the controller has yet to elect them. Warnings on plans must not wait for that, so they
+// use halfDeleted directly.
 func (c *knownCluster) suspectsDeletion(topic string) (verdict state.Verdict, found bool) {
 	verdict, found = c.halfDeleted()[topic]
 	if found && c.mayStillElectLeadersOf(topic) {
