@@ -18,7 +18,8 @@ type remedyPlanner struct {
 	commandTarget Target // the connection options for suggested commands
 
 	// znodePlanner is a planner that has the cluster's znodes, without which precautions can't be chosen.
-	// It is this planner itself, unless this one knows only a controller's in-memory state. It is never nil.
+	// It is this planner itself, unless this one knows only a controller's in-memory state and
+	// Checker.GuardedBy has given it another. It is never nil.
 	znodePlanner *remedyPlanner
 
 	// Several remedies need these results, so each is computed on first use.
