@@ -146,6 +146,7 @@ func (c *knownCluster) blamedBrokersAreBack(f *finding.Finding) bool {
 }
 
 func (c *knownCluster) isFirstBlockerADeadBroker(topic string) bool {
+	// The brokers with offline replicas come first, by ID, and then the reassignments.
 	blockers := c.blockersInZnodes(topic)
 	return len(blockers) > 0 && blockers[0].kind == downHost
 }
