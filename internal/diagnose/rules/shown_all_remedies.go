@@ -44,6 +44,7 @@ func remediesAvailableIn(report []*paragraph) []finding.Remedy {
 
 // remediesByHarm returns the findings' distinct remedies, least harmful first.
 func remediesByHarm(findings []*finding.Finding) []finding.Remedy {
+	// Thousands of findings may share one remedy, so skip the duplicates instead of copying them.
 	lists := make([][]finding.Remedy, len(findings))
 	for i, f := range findings {
 		lists[i] = f.Remedies
