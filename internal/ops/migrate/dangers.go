@@ -65,31 +65,37 @@ func (st *Status) isInformational(d Danger) bool {
 	return st.Is(DualWrite) || (hasTakenOver && st.Controllers.has(Controller.isRunning))
 }
 
-// findDangers adds the dangers that a single observation proves. The others, such as Stalled, count
-// only once a second observation confirms them (see suspicions.go).
-func (b *statusBuilder) findDangers() {
+// findProvenDangers returns the dangers that a single observation proves. The others, such as Stalled,
+// count only once a second observation confirms them (see suspicions.go).
+func (b *statusBuilder) findProvenDangers() []Danger {
 	st := b.status
 	seemsFinalized := st.seemsFinalized()
 	hasZooKeeperBrokers := len(st.zooKeeperBrokers()) > 0
 
-	if b.migration != nil && rules.SkipsCopy(b.migration) {
-		b.checkSkippedCopy()
+	// If /migration says that the metadata has been copied, new KRaft controllers skip the copy.
+	znodeClaimsCopy := b.migration != nil && rules.SkipsCopy(b.migration)
+
+	dangers := []Danger{} // [] in JSON, not null
+	if znodeClaimsCopy && !b.kraftOwnsController() {
+		dangers = append(dangers, MigrationLeftBehind)
+	}
+	if znodeClaimsCopy && b.kraftOwnsController() && b.quorumLacksCopy() && !seemsFinalized {
+		dangers = append(dangers, CopySkipped)
 	}
 	if st.nodes.leaderless {
-		b.addDanger(QuorumLost)
+		dangers = append(dangers, QuorumLost)
 	}
 	if hasZooKeeperBrokers && b.failoverMayFinalize() {
-		b.addDanger(FlagMissing)
+		dangers = append(dangers, FlagMissing)
 	}
 	if !seemsFinalized && rules.HasStateEpochAboveController(b.Cluster) {
-		b.addDanger(StateEpochAbove)
+		dangers = append(dangers, StateEpochAbove)
 	}
 	if seemsFinalized && hasZooKeeperBrokers {
-		b.addDanger(BrokerCutOff)
+		dangers = append(dangers, BrokerCutOff)
 	}
+	return dangers
 }
-
-func (b *statusBuilder) addDanger(d Danger) { b.status.Dangers = append(b.status.Dangers, d) }
 
 // failoverMayFinalize reports whether a migration is under way, and a controller without the
 // migration flag would try to finalize it on becoming active.
@@ -99,32 +105,26 @@ func (b *statusBuilder) failoverMayFinalize() bool {
 	return isUnderWay && b.status.Controllers.has(Controller.lacksMigrationFlag)
 }
 
-// checkSkippedCopy is called if /migration says that the metadata has been copied, which makes KRaft
-// controllers skip the copy. That is a danger unless the present quorum has made the copy itself.
-func (b *statusBuilder) checkSkippedCopy() {
-	if !b.kraftOwnsController() {
-		b.addDanger(MigrationLeftBehind)
-		return
-	}
-
+// quorumLacksCopy reports whether the present quorum is known not to have copied the metadata.
+func (b *statusBuilder) quorumLacksCopy() bool {
 	leader := b.Quorum.Leader
 	logLacksCopy := leader != nil && isFalse(leader.Copied) // Copied is nil if the log is unknown
 	topicsAreGone := b.LostTopics > 0                       // the brokers have topics, but ZooKeeper has none
-	wasSkipped := logLacksCopy || topicsAreGone
-	if !wasSkipped || b.status.seemsFinalized() {
-		return
-	}
-
-	b.addDanger(CopySkipped)
-	if b.is(WritingBack) && leader != nil {
-		b.status.DeletesInSeconds = new(secondsUntilDeletion(leader, b.migration))
-	}
+	return logLacksCopy || topicsAreGone
 }
 
-// secondsUntilDeletion returns the least time until a quorum that has skipped the copy deletes the
-// topics. It does so once its log has passed the offset or the epoch that an earlier quorum left in
-// /migration.
-func secondsUntilDeletion(leader *Leader, stale *znode.MigrationState) int64 {
+// findSecondsUntilDeletion returns the least time until a quorum that has skipped the copy deletes the
+// topics, or nil if that is unknown or doesn't apply. It deletes them once its log has passed the offset
+// or the epoch that an earlier quorum left in /migration.
+func (b *statusBuilder) findSecondsUntilDeletion() *int64 {
+	leader := b.Quorum.Leader
+	if !b.copySkipped() || !b.is(WritingBack) || leader == nil {
+		return nil
+	}
+	return new(secondsUntilLogPasses(leader, b.migration))
+}
+
+func secondsUntilLogPasses(leader *Leader, stale *znode.MigrationState) int64 {
 	if leader.Epoch > stale.KRaftMetadataEpoch {
 		return 0
 	}

@@ -58,15 +58,12 @@ func (st *Status) blockedFinalizationStep() string {
 
 // blockingBrokers returns the IDs of the brokers that are still registered with the quorum in ZooKeeper
 // mode. known is false if the metadata log doesn't show them.
-func (st *Status) blockingBrokers() (ids []string, known bool) {
-	registered := st.nodes.zooKeeperRegistrations
-	if registered == nil {
+func (st *Status) blockingBrokers() (ids []int32, known bool) {
+	leader := st.nodes.leader
+	if leader == nil || leader.ZooKeeperBrokers == nil {
 		return nil, false
 	}
-	for _, id := range *registered {
-		ids = append(ids, text.Itoa(id))
-	}
-	return ids, true
+	return *leader.ZooKeeperBrokers, true
 }
 
 // unverifiedFinalizationText is the entry in Status.Unknowns, the list of what kstate couldn't determine, for a

@@ -48,11 +48,14 @@ const (
 	syncQueryTimeout = 15 * time.Second
 )
 
+// runsInZooKeeperMode reports whether n is a broker in ZooKeeper mode, with or without the migration flag.
+func (n *Node) runsInZooKeeperMode() bool { return n.Mode == ZooKeeperMode || n.Mode == HybridMode }
+
 // queryMetadataSync sets MetadataSync for each broker in ZooKeeper mode. It queries them concurrently.
 func queryMetadataSync(ctx context.Context, c *client.Client, nodes map[int32]*Node, sample *topicSample) {
 	var wg sync.WaitGroup
 	for _, n := range nodes {
-		if n.Mode == ZooKeeperMode || n.Mode == HybridMode { // the latter is ZooKeeper mode with migration enabled
+		if n.runsInZooKeeperMode() {
 			wg.Go(func() { n.MetadataSync = queryMetadataSyncAt(ctx, c, n.Address, sample) })
 		}
 	}

@@ -140,7 +140,7 @@ func startBrokersStep(brokers []string) string {
 
 // confirmSyncStep returns the step for brokers that the active controller isn't known to reach.
 func (st *Status) confirmSyncStep() string {
-	return "before you restart a broker, " + st.createProbeTopicStep()
+	return "before you restart a broker, " + st.probeTopicAdvice()
 }
 
 func restartInKRaftModeStep(brokerID string) string {

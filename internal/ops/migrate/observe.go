@@ -14,6 +14,18 @@ import (
 // An Observation of a migration starts with the znodes. This file completes it by querying the brokers
 // and the KRaft controllers. Its errors are wrapped in source.Unknown, which marks a result as inconclusive.
 
+// An Observation holds everything that can be seen of a migration from outside the cluster.
+type Observation struct {
+	Cluster             *state.Cluster  // the decoded znodes
+	Nodes               map[int32]*Node // the brokers' responses; nil if they weren't queried
+	Quorum              Quorum          // the KRaft controllers' responses
+	LostTopics          int             // number of topics that brokers know of while ZooKeeper has none
+	LacksZooKeeperLogin bool            // kstate lacks permission to write the znodes for a rollback
+
+	// SuspectedEarlier is the suspectedNow of a Status from at least confirmInterval ago.
+	SuspectedEarlier []Danger
+}
+
 // observeNodes queries the brokers and the KRaft controllers, and adds their responses to obs. It does
 // nothing if brokers is nil.
 func observeNodes(ctx context.Context, brokers *client.Client, obs *Observation) error {
@@ -26,7 +38,7 @@ func observeNodesWith(ctx context.Context, brokers *client.Client, obs *Observat
 	if brokers == nil {
 		return nil
 	}
-	obs.Nodes, err = askOwnBrokers(ctx, brokers, inputs.clusterID)
+	obs.Nodes, err = askBrokersOfCluster(ctx, brokers, inputs.clusterID)
 	if err != nil {
 		return err
 	}
@@ -111,9 +123,9 @@ func clusterIDIn(cluster *state.Cluster) string {
 // clusterIDTimeout is how long to wait for the brokers to report their cluster ID.
 const clusterIDTimeout = 15 * time.Second
 
-// askOwnBrokers queries the brokers and returns their responses by broker ID. It fails if the brokers
+// askBrokersOfCluster queries the brokers and returns their responses by broker ID. It fails if the brokers
 // belong to another cluster than clusterID, because all advice would then be about the wrong nodes.
-func askOwnBrokers(ctx context.Context, brokers *client.Client, clusterID string) (map[int32]*Node, error) {
+func askBrokersOfCluster(ctx context.Context, brokers *client.Client, clusterID string) (map[int32]*Node, error) {
 	nodes, err := AskBrokers(ctx, brokers)
 	if err != nil {
 		return nil, source.Unknown(fmt.Errorf("ask the brokers at %s: %w", brokers.Via, err))

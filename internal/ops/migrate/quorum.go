@@ -9,7 +9,7 @@ type Quorum struct {
 	Leader      *Leader // nil if the active controller didn't respond, directly or through a broker
 	Leaderless  bool    // two successive checks found that the quorum has no leader
 
-	BrokerProblem string // the error, if the query for the leader through a broker failed
+	LeaderQueryFailure string // why asking a broker for the leader failed, if it did
 }
 
 // A Leader holds the quorum's state, as reported by the active KRaft controller.

@@ -137,7 +137,7 @@ func (q *Quorum) findLeaderThroughBroker(ctx context.Context, c *client.Client, 
 
 	leader, err := describeQuorumAt(ctx, c, nodes[brokerID].Address)
 	if err != nil {
-		q.BrokerProblem = fmt.Sprintf("broker %d does not name the active controller (%v)", brokerID, err)
+		q.LeaderQueryFailure = fmt.Sprintf("broker %d does not name the active controller (%v)", brokerID, err)
 	}
 	if leader != nil {
 		q.Leader = leader

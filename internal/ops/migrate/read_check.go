@@ -107,7 +107,7 @@ func addInputsFromBrokers(
 
 	z := snapshot.Znodes.Znode(znode.ClusterIDPath)
 	clusterID, _ := znode.DecodeClusterID(znode.ClusterIDPath, z.Data) // Check reports the error
-	nodes, err := askOwnBrokers(ctx, brokers, clusterID)
+	nodes, err := askBrokersOfCluster(ctx, brokers, clusterID)
 	if err != nil {
 		return nil, err
 	}

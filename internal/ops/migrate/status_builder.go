@@ -2,164 +2,77 @@ package migrate
 
 import (
 	"slices"
-	"strconv"
 
-	"kstate/internal/diagnose/rules"
-	"kstate/model"
 	"kstate/model/znode"
 )
 
 // StatusOf returns the migration status implied by seen.
 func StatusOf(seen Observation) *Status { return buildStatus(seen).status }
 
-// A statusBuilder derives a Status from an Observation, and holds the intermediate facts.
+// A statusBuilder derives a Status from an Observation. Its methods return their results, and only
+// buildStatus stores them.
 //
 // Most conclusions start from two znodes. A KRaft controller takes over /controller when the
 // migration begins, and /migration records how much of the metadata log has been written to
 // ZooKeeper. Together they don't always determine the phase, so the nodes' responses narrow it down.
 type statusBuilder struct {
 	Observation
-	status *Status
+	migrationZnodes
+	dualWriting bool // the KRaft controller is keeping ZooKeeper up to date
 
-	// The two znodes; see status_znodes.go.
-	owner         controllerOwner              // who owns /controller
-	kraftOwner    znode.ControllerRegistration // the content of /controller if owner is ownedByKRaft; else zero
-	migration     *znode.MigrationState        // the content of /migration; nil if missing or unreadable
-	znodesUnclear bool                         // one of the two can't be read, or they contradict each other
-
-	dualWriting bool   // the KRaft controller is keeping ZooKeeper up to date
-	deniedPath  string // a znode that a rollback needs but that denies read access, if any
+	status *Status // the result, as far as it is built
 }
 
-// buildStatus fills in a Status step by step. Each step may use the results of the earlier ones.
-// It returns the builder, because planning a rollback needs the intermediate facts too.
+// buildStatus returns a builder with the finished status, from which a rollback can be planned too.
+// Each line may read the fields of the status that are set above it.
 func buildStatus(seen Observation) *statusBuilder {
-	st := &Status{
-		Modes:    map[string]Mode{},
-		Dangers:  []Danger{},
-		WaitsFor: []string{},
-		Unknowns: []string{},
-		znodes: znodeFacts{
-			clusterID:         clusterIDIn(seen.Cluster),
-			controllerEpoch:   max(0, seen.Cluster.Controller().Epoch),
-			highestStateEpoch: rules.HighestStateEpoch(seen.Cluster.View()),
-		},
-		nodes: nodeFacts{brokersQueried: seen.Nodes != nil},
-	}
-	b := &statusBuilder{Observation: seen, status: st}
+	b := newStatusBuilder(seen)
+	st := b.status
 
-	b.establishFacts()
-	b.findProblems()
+	// What the znodes and the nodes show.
+	st.Modes = brokerModes(seen)
+	st.Controllers = append(Controllers{}, b.Quorum.Controllers...) // [] in JSON, not null
+	st.znodes = b.findZnodeFacts()
+	st.nodes = b.findNodeFacts()
+
+	// How far the migration has come.
+	st.Phases = b.possiblePhases()
+	st.Since = b.phaseStart()
+	st.WaitsFor = b.findUnreadyNodes()
+	st.UnsyncedBrokers = b.findUnsyncedBrokers()
+	st.UnconfirmedBrokers = b.findUnconfirmedBrokers()
+	st.Unknowns = b.findUnknowns()
+
+	// What is wrong. Some dangers count only if two checks in a row find them.
+	st.Dangers = b.findProvenDangers()
+	st.DeletesInSeconds = b.findSecondsUntilDeletion()
+	st.stall = b.findStall()
+	st.suspectedNow = b.findSuspectedDangers()
+	st.Dangers = append(st.Dangers, suspectedTwice(st.suspectedNow, seen.SuspectedEarlier)...)
+
+	// What the operator may do.
 	st.Finalize = b.finalizeVerdict()
 	st.Back = b.rollbackVerdict()
-	st.Since = b.phaseStart()
 	return b
 }
 
-// establishFacts determines the possible phases and the state of each node.
-func (b *statusBuilder) establishFacts() {
-	st := b.status
-
-	b.readControllerZnode()
-	b.readMigrationZnode()
-	b.findDeniedTopicZnode()
-	st.znodes.kraftOwnsController = b.kraftOwnsController()
-
-	b.inferActiveController()
-	st.nodes.finalization = b.findFinalization()
-	if leader := b.Quorum.Leader; leader != nil {
-		st.nodes.zooKeeperRegistrations = leader.ZooKeeperBrokers
-	}
-
-	st.Phases = b.possiblePhases()
-	b.setModes()
-}
-
-// findProblems records what is unknown, and what is wrong.
-func (b *statusBuilder) findProblems() {
-	st := b.status
-
-	b.reportUnknownNewControllers()
-	b.reportUnknownPhase()
-	b.reportMisconfiguredVoters()
-
-	b.findDangers()
-	hasOtherClusterID := st.Controllers.has(Controller.isInOtherCluster)
-	if b.is(Waiting) && !hasOtherClusterID {
-		b.setWaitsFor()
-		b.reportUnknownLeader()
-	}
-	b.checkMetadataSync()
-
-	st.stall = b.findStall()
-	if st.stall != noStall {
-		b.suspect(Stalled)
-	}
-	st.nodes.noKRaftNodeResponds = b.isKRaftSilentAfterTakeover()
-}
-
-// isKRaftSilentAfterTakeover reports whether a KRaft controller has taken over, but nothing writes to
-// ZooKeeper, and no node in KRaft mode responds.
-func (b *statusBuilder) isKRaftSilentAfterTakeover() bool {
-	if !b.kraftOwnsController() || b.dualWriting {
-		return false
-	}
-	noControllerResponds := len(b.status.Controllers) > 0 && !b.Quorum.anyIsRunning()
-	return noControllerResponds && len(b.brokers(KRaftMode)) == 0
-}
-
-// inferActiveController completes the quorum's state with what ZooKeeper shows: the controller that
-// keeps ZooKeeper up to date is the active one.
-func (b *statusBuilder) inferActiveController() {
-	q := &b.Quorum
-	ownerID := b.kraftOwner.Broker // a KRaft controller puts its node ID in the field for a broker's
+// newStatusBuilder returns a builder with an empty status and its own copy of seen.
+func newStatusBuilder(seen Observation) *statusBuilder {
+	znodes := readMigrationZnodes(seen.Cluster)
+	ownerID := znodes.kraftOwner.Broker // a KRaft controller puts its node ID in the field for a broker's
 
 	// An owner without the migration flag has been restarted since it last wrote to ZooKeeper.
-	ownerLacksFlag := q.Controllers.has(func(c Controller) bool { return c.ID == ownerID && c.lacksMigrationFlag() })
-	b.dualWriting = b.kraftOwnsController() && b.Cluster.Config().DualWrite && !ownerLacksFlag
+	ownerLacksFlag := seen.Quorum.Controllers.has(func(c Controller) bool {
+		return c.ID == ownerID && c.lacksMigrationFlag()
+	})
+	dualWriting := znodes.kraftOwnsController() && seen.Cluster.Config().DualWrite && !ownerLacksFlag
 
-	leaderIsUnknown := q.Leader == nil && !q.Leaderless
-	if b.dualWriting && leaderIsUnknown {
-		q.markActive(ownerID)
+	// If the quorum hasn't said who leads it, the controller that writes to ZooKeeper is the active one.
+	leaderIsUnknown := seen.Quorum.Leader == nil && !seen.Quorum.Leaderless
+	if dualWriting && leaderIsUnknown {
+		seen.Quorum.markActive(ownerID)
 	}
-	b.status.Controllers = append(Controllers{}, q.Controllers...) // [] in JSON, not null
-
-	// While one controller is writing, another that sees no leader is merely cut off from the rest.
-	b.status.nodes.leaderless = q.Leaderless && !b.dualWriting
-}
-
-// setModes gives a mode to every broker that ZooKeeper knows of or that was queried.
-func (b *statusBuilder) setModes() {
-	modeWithoutResponse := Down
-	if !b.status.nodes.brokersQueried {
-		modeWithoutResponse = unknownMode
-	}
-	for id := range brokersKnownToZooKeeper(b.Cluster.View()) {
-		if id >= 0 { // an assignment may contain an ID that no broker can have
-			b.status.Modes[strconv.Itoa(int(id))] = modeWithoutResponse
-		}
-	}
-
-	for id, n := range b.Nodes {
-		b.status.Modes[strconv.Itoa(int(id))] = n.Mode
-	}
-}
-
-// brokersKnownToZooKeeper returns the set of brokers that are registered or have a replica. A broker
-// that is only the target of a reassignment has never been seen, and doesn't count.
-func brokersKnownToZooKeeper(v *model.View) map[int32]bool {
-	ids := map[int32]bool{}
-	for _, id := range v.LiveOrShuttingDown() {
-		ids[id] = true
-	}
-	for t := range v.Topics() {
-		for _, p := range t.Partitions() {
-			for _, id := range model.Without(p.Assignment.Replicas, p.Assignment.Adding) {
-				ids[id] = true
-			}
-		}
-	}
-	return ids
+	return &statusBuilder{Observation: seen, migrationZnodes: znodes, dualWriting: dualWriting, status: &Status{}}
 }
 
 // phaseStart returns when the current phase began, in Unix milliseconds, or 0 if that is unknown.

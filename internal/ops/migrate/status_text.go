@@ -137,6 +137,18 @@ func (st *Status) printControllers(p *term.Printer) {
 	}
 }
 
+const fixLoginAdvice = "Pass --command-config a login that the controllers' listener accepts"
+
+// loginAdvice says what to do about controllers that reject kstate's login. If another controller accepts
+// the same login, the fault is probably theirs. Otherwise it is probably the login's.
+func (st *Status) loginAdvice() string {
+	if misconfigured := st.Controllers.misconfigured(); len(misconfigured) > 0 {
+		return fmt.Sprintf("Another controller accepts the login in --command-config, so check the security settings of %s",
+			misconfigured)
+	}
+	return fixLoginAdvice
+}
+
 // describe returns c's state in a phrase such as "active, with the migration flag".
 func (c Controller) describe() string {
 	var parts []string

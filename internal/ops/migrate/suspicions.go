@@ -16,12 +16,27 @@ import (
 // confirmInterval is the minimum interval between the two checks.
 const confirmInterval = 10 * time.Second
 
-// suspect records d as suspected, and reports it as a danger if an earlier check suspected it too.
-func (b *statusBuilder) suspect(d Danger) {
-	b.status.suspectedNow = append(b.status.suspectedNow, d)
-	if slices.Contains(b.SuspectedEarlier, d) {
-		b.addDanger(d)
+// findSuspectedDangers returns the dangers that this check finds, but can't prove.
+func (b *statusBuilder) findSuspectedDangers() []Danger {
+	var suspected []Danger
+	if b.isMetadataOverdue() {
+		suspected = append(suspected, MetadataUndelivered)
 	}
+	if b.status.stall != noStall {
+		suspected = append(suspected, Stalled)
+	}
+	return suspected
+}
+
+// suspectedTwice returns the dangers that both checks suspect.
+func suspectedTwice(now, earlier []Danger) []Danger {
+	var confirmed []Danger
+	for _, d := range now {
+		if slices.Contains(earlier, d) {
+			confirmed = append(confirmed, d)
+		}
+	}
+	return confirmed
 }
 
 // suspicions records when each suspected danger was first detected. An entry is removed as soon as

@@ -65,7 +65,7 @@ func (b *statusBuilder) whyNotInDualWrite() string {
 		return ""
 	case b.mayBe(DualWrite):
 		return "it is not known whether the copy is complete: no KRaft controller was seen to write to ZooKeeper"
-	case len(st.describePossiblePhases()) > 1: // phases that have the same description count as one
+	case !st.phaseIsClear():
 		return "it is not known how far the migration is"
 	}
 	return st.PhaseText() // such as "the metadata is being copied to KRaft"

@@ -8,31 +8,41 @@ import (
 	"kstate/model/znode"
 )
 
-// setWaitsFor fills in Status.WaitsFor. New KRaft controllers take over only once all of them and all
-// brokers are ready, so each entry names a node that isn't, and says why: "broker 2: it is down".
-func (b *statusBuilder) setWaitsFor() {
+// findUnreadyNodes returns the entries of Status.WaitsFor. New KRaft controllers take over only once all of
+// them and all brokers are ready, so each entry names a node that isn't, and says why: "broker 2: it is down".
+func (b *statusBuilder) findUnreadyNodes() []string {
+	entries := []string{} // [] in JSON, not null
+	if !b.ownControllersAreWaiting() {
+		return entries
+	}
+
 	// Every node needs the migration flag, zookeeper.metadata.migration.enable.
 	// Kafka: QuorumFeatures.reasonAllControllersZkMigrationNotReady
 	for _, c := range b.status.Controllers.where(Controller.lacksMigrationFlag) {
-		b.addWaitsFor("controller %s: restart it with the migration flag", c.name())
+		entries = append(entries, fmt.Sprintf("controller %s: restart it with the migration flag", c.name()))
 	}
 	for _, id := range b.brokers(ZooKeeperMode) {
-		b.addWaitsFor("broker %s: restart it with the migration flag", id)
+		entries = append(entries, fmt.Sprintf("broker %s: restart it with the migration flag", id))
 	}
 
 	for _, id := range b.brokersNotReachingQuorum() {
-		b.addWaitsFor("broker %s: it does not reach the KRaft controllers. Check controller.quorum.voters and the network", id)
+		entries = append(entries, fmt.Sprintf(
+			"broker %s: it does not reach the KRaft controllers. Check controller.quorum.voters and the network", id))
 	}
 	for _, id := range b.brokers(Down) {
-		b.addWaitsFor("broker %s: it is down", id)
+		entries = append(entries, fmt.Sprintf("broker %s: it is down", id))
 	}
 	for _, id := range b.brokersNeverSeen() {
-		b.addWaitsFor("broker %s: it never existed, but partitions are being reassigned to it. Cancel the reassignment", id)
+		entries = append(entries, fmt.Sprintf(
+			"broker %s: it never existed, but partitions are being reassigned to it. Cancel the reassignment", id))
 	}
+	return entries
 }
 
-func (b *statusBuilder) addWaitsFor(format string, args ...any) {
-	b.status.WaitsFor = append(b.status.WaitsFor, fmt.Sprintf(format, args...))
+// ownControllersAreWaiting reports whether KRaft controllers are waiting to take over, and none of them
+// belongs to another cluster.
+func (b *statusBuilder) ownControllersAreWaiting() bool {
+	return b.is(Waiting) && !b.status.Controllers.has(Controller.isInOtherCluster)
 }
 
 // brokersNotReachingQuorum returns the brokers that have the migration flag, but don't replicate the
@@ -53,7 +63,7 @@ func (b *statusBuilder) brokersNotReachingQuorum() []string {
 }
 
 // brokersNeverSeen returns the brokers that are only the target of a reassignment. They are assigned
-// replicas, but setModes has given them no mode.
+// replicas, but have no entry in Status.Modes.
 func (b *statusBuilder) brokersNeverSeen() []string {
 	var brokers []string
 	for _, id := range b.Cluster.View().Assigned() {
