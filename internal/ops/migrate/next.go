@@ -1,15 +1,13 @@
 package migrate
 
 import (
-	"fmt"
 	"slices"
 )
 
-// This file chooses the step that `kstate migrate status` recommends to the operator. The constants and
-// functions whose names end in Step hold the wording; most are in next_text.go.
+// This file chooses the step that `kstate migrate status` recommends to the operator. The steps that
+// repair a failure are worded in next_text.go, and those of a healthy migration are in next_in_phase.go.
 //
-// The "migration flag" is zookeeper.metadata.migration.enable. A broker is in HybridMode if it has that
-// flag, but still runs in ZooKeeper mode.
+// The "migration flag" is zookeeper.metadata.migration.enable.
 
 // noStep is returned if kstate can't recommend anything.
 const noStep = ""
@@ -49,10 +47,6 @@ func (st *Status) Next() string {
 	return st.nextWithoutDanger()
 }
 
-// verifyFinalizedStep is the next step if kstate can't verify that the migration is finalized. Its
-// argument is the step after that. 3 stands for POST_MIGRATION; see stateFinalized.
-const verifyFinalizedStep = "check that the active controller's metric ZkMigrationState is 3, which means finalized. If it is not, its server.log says why. If it is, %s"
-
 // nextWithoutDanger returns the next step if no danger is known. Doubts about the controllers must be
 // settled before the migration goes on.
 func (st *Status) nextWithoutDanger() string {
@@ -65,104 +59,11 @@ func (st *Status) nextWithoutDanger() string {
 	case uncertain && st.reachesOnlyMinority():
 		return verifyQuorumStep(st.Controllers.where(Controller.isUnresponsive))
 	case st.nodes.finalization == finalizationUnverified:
-		// The operator is to check that the migration is finalized and, if so, to go on from there.
-		return fmt.Sprintf(verifyFinalizedStep, st.nextAfterFinalizing())
+		return verifyFinalizedStep(st.nextAfterFinalizing())
 	case uncertain:
 		return noStep
 	}
 	return st.nextInPhase(st.Phases[0])
-}
-
-// nextInPhase returns the next step of a healthy migration in the given phase.
-func (st *Status) nextInPhase(phase Phase) string {
-	switch phase {
-	case NotBegun:
-		return st.nextWithoutMigration()
-	case Waiting:
-		return st.nextWhileWaiting()
-	case Claimed, Copying, WritingBack: // from the takeover until dual-write mode begins
-		return awaitCopyStep
-	case DualWrite:
-		return st.nextInDualWrite()
-	case Finalized:
-		return st.nextAfterFinalizing()
-	}
-	return noStep
-}
-
-// nextWithoutMigration returns the next step if ZooKeeper shows no migration. That includes the last
-// steps of a rollback, of which ZooKeeper has no trace.
-func (st *Status) nextWithoutMigration() string {
-	withFlag := st.Brokers(HybridMode) // after a rollback, these must lose the flag one by one
-	down := st.Brokers(Down)
-
-	switch {
-	case len(withFlag) > 0 && len(down) > 0:
-		return startWithoutFlagStep(down)
-	case len(withFlag) > 0:
-		return st.restartWithoutFlagStep(withFlag[0])
-	case len(st.Controllers) > 0: // they are configured, but none has begun a migration
-		return st.noControllerAnswersStep()
-	case st.nodes.brokersQueried:
-		return st.runCheckOrCleanUpStep()
-	}
-	return runCheckStep
-}
-
-// nextWhileWaiting returns the next step while the KRaft controllers wait for all brokers to be ready.
-func (st *Status) nextWhileWaiting() string {
-	down := st.Brokers(Down)
-	switch {
-	case st.nodes.brokersQueried && len(st.Controllers) == 0: // no broker names the controllers yet
-		return passControllerFileStep
-	case len(down) > 0:
-		return startWithFlagStep(down)
-	case len(st.WaitsFor) > 0:
-		return fixWaitsForStep
-	}
-	return awaitTakeoverStep
-}
-
-// nextInDualWrite returns the next step while the KRaft controller keeps ZooKeeper up to date.
-func (st *Status) nextInDualWrite() string {
-	// Nothing may be restarted while another node is down.
-	if down := st.controllersDown(); len(down) > 0 {
-		return ensureControllersRunStep(down)
-	}
-	if down := st.Brokers(Down); len(down) > 0 {
-		return startBrokersStep(down)
-	}
-
-	// The brokers are restarted one by one. While one is down, the others must learn of the new leaders,
-	// so the controller must be known to reach them.
-	if remaining := st.zooKeeperBrokers(); len(remaining) > 0 {
-		next := remaining[0]
-		if slices.ContainsFunc(st.UnconfirmedBrokers, func(id string) bool { return id != next }) {
-			return st.confirmSyncStep()
-		}
-		return restartInKRaftModeStep(next)
-	}
-
-	// The migration is finalized by restarting the controllers without the migration flag.
-	if !*st.Finalize.Safe {
-		return noStep
-	}
-	if restarted := st.Controllers.where(Controller.lacksMigrationFlag); len(restarted) > 0 {
-		return continueFinalizingStep(restarted)
-	}
-	return finalizeStep
-}
-
-// nextAfterFinalizing returns the next step towards switching ZooKeeper off.
-func (st *Status) nextAfterFinalizing() string {
-	withFlag := st.Controllers.where(Controller.hasMigrationFlag)
-	if len(withFlag) == 0 {
-		return switchZooKeeperOffStep
-	}
-	if down := st.controllersDown(); len(down) > 0 {
-		return ensureControllersRunStep(down)
-	}
-	return removeLastFlagsStep(withFlag)
 }
 
 // controllersDown returns the controllers that seem to be down. If no controller responds at all, it

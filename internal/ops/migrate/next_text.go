@@ -7,16 +7,9 @@ import (
 	"kstate/model"
 )
 
-// This file words the steps from which Status.Next chooses. Each follows the label "Next: ", so it
-// starts in lower case. The "migration flag" is zookeeper.metadata.migration.enable.
-//
-// The steps name nodes in three ways:
-//
-//	model.NameBrokers(ids)          broker 1, or: brokers 1 and 2
-//	a Controllers value       controller 3000, or: controllers 3000, 3001
-//	controllersByClusterID()  the KRaft controllers whose meta.properties has the cluster.id ID
-
-// Steps that repair a failure.
+// This file words the steps that Status.Next recommends when something has failed or is in doubt. Each
+// follows the label "Next: ", so it starts in lower case. A Controllers value prints as "controller 3000"
+// or "controllers 3000, 3001". The "migration flag" is zookeeper.metadata.migration.enable.
 
 const (
 	// repairDeliveryStep is for brokers that get no metadata from the KRaft controller.
@@ -79,81 +72,9 @@ func awaitMetadataStep(brokers []string) string {
 	return "wait, and stop no broker: the controller may need a minute to reach " + model.NameBrokers(brokers)
 }
 
-// Steps before a migration, or after a rollback. The two can look the same, so some steps cover both.
-
-const runCheckStep = "see whether a migration would go through: kstate migrate check"
-
-func (st *Status) runCheckOrCleanUpStep() string {
-	return fmt.Sprintf("see whether a migration would go through: kstate migrate check. "+
-		"After a rollback, first delete the log directories of %s", st.controllersByClusterID())
-}
-
-func (st *Status) noControllerAnswersStep() string {
-	return fmt.Sprintf("if you have started the KRaft controllers, none answers: their server.log says why. "+
-		"If you have rolled back, delete the log directories of %s", st.controllersByClusterID())
-}
-
-func startWithoutFlagStep(brokers []string) string {
-	return fmt.Sprintf("start %s without the migration flag, controller.quorum.voters and controller.listener.names, "+
-		"before you restart another", model.NameBrokers(brokers))
-}
-
-func (st *Status) restartWithoutFlagStep(brokerID string) string {
-	return fmt.Sprintf(
-		"restart broker %s without the migration flag, controller.quorum.voters and controller.listener.names, "+
-			"once kstate check --if-down %s allows it, and no sooner than a minute after the rollback. "+
-			"After the last broker, delete the log directories of %s",
-		brokerID, brokerID, st.controllersByClusterID())
-}
-
-// Steps until the metadata is copied.
-
-const (
-	// passControllerFileStep is for controllers whose addresses kstate doesn't know.
-	passControllerFileStep = "before you restart a broker, see that the controllers have a leader: " +
-		"add --properties with a controller's file, so that kstate can ask them"
-
-	// fixWaitsForStep refers to Status.WaitsFor, the list of nodes that the migration waits for.
-	fixWaitsForStep = "fix what it waits for. The migration continues within a minute after that"
-
-	awaitTakeoverStep = "wait up to a minute. If nothing happens, ask kstate migrate check what is in the way"
-	awaitCopyStep     = "wait. If it takes more than a few minutes, read the log of the KRaft controller"
-)
-
-func startWithFlagStep(brokers []string) string {
-	return fmt.Sprintf("start %s, and stop no other. "+
-		"If a broker does not start with the migration flag, its server.log says why", model.NameBrokers(brokers))
-}
-
-// Steps from dual-write mode to the end.
-
-const (
-	finalizeStep = "finalize it: restart the KRaft controllers without the migration flag, one at a time. " +
-		"The way back can end with the first restart"
-
-	switchZooKeeperOffStep = "switch ZooKeeper off"
-)
-
-func startBrokersStep(brokers []string) string {
-	return "start " + model.NameBrokers(brokers)
-}
-
-// confirmSyncStep returns the step for brokers that the active controller isn't known to reach.
-func (st *Status) confirmSyncStep() string {
-	return "before you restart a broker, " + st.probeTopicAdvice()
-}
-
-func restartInKRaftModeStep(brokerID string) string {
-	return fmt.Sprintf("restart broker %s in KRaft mode, once kstate check --if-down %s allows it. "+
-		"Check its new file first, with kstate migrate check", brokerID, brokerID)
-}
-
-func continueFinalizingStep(withoutFlag Controllers) string {
-	return fmt.Sprintf("restart the other controllers without the migration flag, one at a time. "+
-		"The way back ends as soon as one without it is active, as %s may be after the next failover", withoutFlag)
-}
-
-func removeLastFlagsStep(withFlag Controllers) string {
-	return fmt.Sprintf("restart %s without the migration flag and zookeeper.connect, one at a time. "+
-		"Then switch ZooKeeper off", withFlag)
+// verifyFinalizedStep returns the step if kstate can't verify that the migration is finalized. The
+// metric's value 3 stands for POST_MIGRATION; see stateFinalized.
+func verifyFinalizedStep(stepIfFinalized string) string {
+	return "check that the active controller's metric ZkMigrationState is 3, which means finalized. " +
+		"If it is not, its server.log says why. If it is, " + stepIfFinalized
 }

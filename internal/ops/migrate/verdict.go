@@ -24,6 +24,21 @@ func safeVerdict(reason string) Verdict { return Verdict{Safe: new(true), Reason
 
 func unsafeVerdict(reason string) Verdict { return Verdict{Safe: new(false), Reason: reason} }
 
+func unknownVerdict(reason string) Verdict {
+	return Verdict{Safe: new(false), Unknown: true, Reason: reason}
+}
+
+func onlyWithKstateVerdict(reason string) Verdict {
+	return Verdict{Safe: new(false), onlyWithKstate: true, Reason: reason}
+}
+
+func nothingToDoVerdict(reason string) Verdict { return Verdict{Reason: reason} }
+
+func (v Verdict) withNote(note string) Verdict {
+	v.Note = note
+	return v
+}
+
 // finalizeVerdict says whether it is safe to finalize the migration. That requires it to be in dual-write
 // mode, with every broker in KRaft mode.
 func (b *statusBuilder) finalizeVerdict() Verdict {
