@@ -33,6 +33,11 @@ type rule struct {
 // text describes the finding for one subject. It doesn't use Sprintf, because some texts have no %s.
 func (r *rule) text(subject string) string { return strings.Replace(r.textForOne, "%s", subject, 1) }
 
+// textForList is like text, but describes the findings for a list of subjects.
+func (r *rule) textForList(subjects string) string {
+	return strings.Replace(r.textForMany, "%s", subjects, 1)
+}
+
 // kinds holds the rule of every kind, in the order in which findings are reported. The table in
 // docs/migration-reference.md is generated from it.
 var kinds = slices.Concat(errorKinds, warningKinds, noteKinds)

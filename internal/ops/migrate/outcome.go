@@ -1,6 +1,9 @@
 package migrate
 
-import "slices"
+import (
+	"cmp"
+	"slices"
+)
 
 // This file predicts the outcome of a migration from the findings of Check.
 //
@@ -24,19 +27,19 @@ const (
 )
 
 // outcomeTexts describes each outcome for the user.
-var outcomeTexts = []struct {
-	outcome Outcome
-	text    string
-}{
-	{GoesThrough, "The migration goes through."},
-	{Waits, "The migration would never begin: the new controllers would wait, and the old one would stay in charge."},
-	{StopsControllers, "The migration would leave the cluster without a controller: the new controllers would take over and then exit one after the other."},
-	{Stuck, "The migration would get stuck halfway: the new controllers would take over, but the brokers would never hear from them."},
-	{Breaks, "The migration would seem to work, then break as soon as you restart the brokers."},
-	{LosesACLs, "The migration would switch access control off: users could do what no ACL allows."},
-	{DeletesTopics, "The migration would delete topics."},
-	{Unknown, "It is not known whether the migration goes through: kstate could not see all that it depends on."},
+var outcomeTexts = map[Outcome]string{
+	GoesThrough:      "The migration goes through.",
+	Waits:            "The migration would never begin: the new controllers would wait, and the old one would stay in charge.",
+	StopsControllers: "The migration would leave the cluster without a controller: the new controllers would take over and then exit one after the other.",
+	Stuck:            "The migration would get stuck halfway: the new controllers would take over, but the brokers would never hear from them.",
+	Breaks:           "The migration would seem to work, then break as soon as you restart the brokers.",
+	LosesACLs:        "The migration would switch access control off: users could do what no ACL allows.",
+	DeletesTopics:    "The migration would delete topics.",
+	Unknown:          "It is not known whether the migration goes through: kstate could not see all that it depends on.",
 }
+
+// describe returns a sentence that explains o.
+func (o Outcome) describe() string { return cmp.Or(outcomeTexts[o], string(o)) }
 
 // A stage is the point in a migration at which a finding takes effect.
 type stage int
@@ -118,6 +121,11 @@ func earliestHarmfulStage(findings []Finding) stage {
 		return harmless
 	}
 	return slices.Min(stages)
+}
+
+// changesClusterBehaviour reports whether the cluster would run with other settings after the migration.
+func changesClusterBehaviour(findings []Finding) bool {
+	return hasKind(findings, "setting-differs") || hasKind(findings, "broker-files-differ")
 }
 
 // kafkaAcceptsFiles is the condition that applies whenever config files were checked, because kstate

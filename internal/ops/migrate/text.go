@@ -11,7 +11,6 @@ import (
 	"kstate/internal/util/term"
 	"kstate/internal/util/text"
 	"kstate/model"
-	"kstate/model/finding"
 )
 
 // This file prints the Report of `kstate migrate check`, which predicts the outcome of a migration.
@@ -34,23 +33,27 @@ func (r *Report) WriteText(w io.Writer, maxNames int) error {
 		return p.Flush()
 	}
 
-	caveats := r.printVerdict(p)
-	truncated := r.printFindings(p, maxNames)
+	r.printVerdict(p)
+	groups := groupFindings(r.Findings)
+	for _, group := range groups {
+		p.Line()
+		group.block(maxNames).Print(p)
+	}
 
 	p.Line()
 	if !r.DualWrite {
 		p.Line(term.Plain.Of("Free ids for the KRaft controllers: " + model.JoinIDs(r.Controllers)))
 	}
-	printNotCheckedList(p, without(r.NotChecked, caveats))
-	if truncated {
+	printNotCheckedList(p, r.notCheckedBesidesVerdict())
+	if slices.ContainsFunc(groups, func(g findingGroup) bool { return g.isTruncatedAt(maxNames) }) {
 		rules.PrintTruncationNote(p, maxNames)
 	}
 	return p.Flush()
 }
 
 // printVerdict prints the head of the report. A good outcome is qualified at once by the most
-// important entries of r.NotChecked, which printVerdict returns so that they aren't repeated.
-func (r *Report) printVerdict(p *term.Printer) (caveats []string) {
+// important entries of r.NotChecked.
+func (r *Report) printVerdict(p *term.Printer) {
 	style := r.verdictStyle()
 	switch {
 	case r.DualWrite:
@@ -61,19 +64,37 @@ func (r *Report) printVerdict(p *term.Printer) (caveats []string) {
 		p.Verdict(term.Warn, term.Warn.Of("A migration has begun already and may have finished."))
 		p.Line(term.Plain.Of(checkProgressAdvice))
 		p.Section("This is what a new migration would run into now:")
-	case r.Outcome == GoesThrough && r.uncheckedLogins != "":
+	case r.verdictMentionsLogins():
 		p.Verdict(style, style.Of(r.outcomeText()), term.Plain.Sprintf(" Not checked: %s.", r.uncheckedLogins))
-		caveats = append(caveats, r.uncheckedLogins)
 	default:
 		p.Verdict(style, style.Of(r.outcomeText()))
 	}
 
-	// If the outcome depends on Kafka accepting the config files, say how to have Kafka check them.
-	if slices.Contains(r.OnlyIf, kafkaAcceptsFiles) {
+	if r.dependsOnConfigFiles() { // say how to have Kafka check them
 		p.Item(term.Plain.Of("Not checked: "), term.Plain.Of(notCheckedOtherSettings))
-		caveats = append(caveats, notCheckedOtherSettings)
 	}
-	return caveats
+}
+
+// verdictMentionsLogins reports whether a new migration would go through, given logins that kstate
+// couldn't check.
+func (r *Report) verdictMentionsLogins() bool {
+	isNew := !r.DualWrite && !r.Begun
+	return isNew && r.Outcome == GoesThrough && r.uncheckedLogins != ""
+}
+
+// dependsOnConfigFiles reports whether the outcome holds only if Kafka accepts the config files.
+func (r *Report) dependsOnConfigFiles() bool { return slices.Contains(r.OnlyIf, kafkaAcceptsFiles) }
+
+// notCheckedBesidesVerdict returns the entries of r.NotChecked that printVerdict doesn't show.
+func (r *Report) notCheckedBesidesVerdict() []string {
+	var shown []string
+	if r.verdictMentionsLogins() {
+		shown = append(shown, r.uncheckedLogins)
+	}
+	if r.dependsOnConfigFiles() {
+		shown = append(shown, notCheckedOtherSettings)
+	}
+	return without(r.NotChecked, shown)
 }
 
 func (r *Report) verdictStyle() term.Style {
@@ -88,31 +109,27 @@ func (r *Report) verdictStyle() term.Style {
 
 // outcomeText describes the outcome, along with the conditions and side effects of a good one.
 func (r *Report) outcomeText() string {
-	if r.Outcome == GoesThrough {
-		// Each condition is a clause such as "the nodes reach the controllers". kafkaAcceptsFiles
-		// applies whenever there are config files, so it is no reason for doubt.
-		conditions := strings.Join(r.OnlyIf, ", and ")
-		isDoubtful := len(without(r.OnlyIf, []string{kafkaAcceptsFiles})) > 0
-		changesBehaviour := hasKind(r.Findings, "setting-differs") || hasKind(r.Findings, "broker-files-differ")
-
-		switch {
-		case isDoubtful:
-			return fmt.Sprintf("The migration would succeed only if %s.", conditions)
-		case changesBehaviour && conditions != "":
-			return fmt.Sprintf("If %s, the migration would succeed, but change how the cluster behaves.", conditions)
-		case changesBehaviour:
-			return "The migration would succeed, but change how the cluster behaves."
-		case conditions != "":
-			return fmt.Sprintf("The migration goes through if %s.", conditions)
-		}
+	if r.Outcome != GoesThrough {
+		return r.Outcome.describe()
 	}
 
-	for _, o := range outcomeTexts {
-		if o.outcome == r.Outcome {
-			return o.text
-		}
+	// Each condition is a clause such as "the nodes reach the controllers". kafkaAcceptsFiles
+	// applies whenever there are config files, so it is no reason for doubt.
+	conditions := strings.Join(r.OnlyIf, ", and ")
+	isDoubtful := len(without(r.OnlyIf, []string{kafkaAcceptsFiles})) > 0
+	hasSideEffects := changesClusterBehaviour(r.Findings)
+
+	switch {
+	case isDoubtful:
+		return fmt.Sprintf("The migration would succeed only if %s.", conditions)
+	case hasSideEffects && conditions != "":
+		return fmt.Sprintf("If %s, the migration would succeed, but change how the cluster behaves.", conditions)
+	case hasSideEffects:
+		return "The migration would succeed, but change how the cluster behaves."
+	case conditions != "":
+		return fmt.Sprintf("The migration goes through if %s.", conditions)
 	}
-	return string(r.Outcome)
+	return GoesThrough.describe()
 }
 
 // count returns the number of findings with the given severity.
@@ -124,75 +141,6 @@ func (r *Report) count(severity Severity) int {
 		}
 	}
 	return n
-}
-
-// printFindings prints a block for each group of similar findings. It reports whether maxNames has
-// truncated the list of subjects in any of them.
-func (r *Report) printFindings(p *term.Printer, maxNames int) (truncated bool) {
-	for _, group := range groupFindings(r.Findings) {
-		p.Line()
-		blockOf(group, maxNames).Print(p)
-		if sharesOneLine(group) && maxNames > 0 && len(group) > maxNames {
-			truncated = true
-		}
-	}
-	return truncated
-}
-
-// groupFindings splits findings into runs that have the same kind, effect and fix.
-func groupFindings(findings []Finding) (groups [][]Finding) {
-	for len(findings) > 0 {
-		n := 1
-		for n < len(findings) && findings[n].isSimilarTo(&findings[0]) {
-			n++
-		}
-		groups = append(groups, findings[:n])
-		findings = findings[n:]
-	}
-	return groups
-}
-
-func (f *Finding) isSimilarTo(other *Finding) bool {
-	return f.Kind == other.Kind && f.Effect == other.Effect && f.Fix == other.Fix
-}
-
-// sharesOneLine reports whether a group has too many findings to give each a line of its own.
-func sharesOneLine(group []Finding) bool { return len(group) > rules.ShortListLen }
-
-// blockOf lays out a group of findings, followed by their common effect and fix.
-func blockOf(group []Finding, maxNames int) *rules.Block {
-	first := &group[0]
-	severity := finding.Severity(first.Severity)
-
-	var lines []rules.BlockLine
-	for _, line := range describeFindingGroup(group, maxNames) {
-		lines = append(lines, rules.BlockLine{Severity: severity, Text: term.Strong.Each(line)})
-	}
-
-	notes := []rules.BlockNote{{Text: term.Plain.Each(first.Effect)}}
-	if first.Fix != "" && first.Fix != checkProgressAdvice { // printVerdict has shown checkProgressAdvice
-		notes = append(notes, rules.BlockNote{Label: "Fix: ", Text: term.Plain.Each(first.Fix)})
-	}
-	for _, configLine := range first.Lines {
-		notes = append(notes, rules.BlockNote{Label: "     ", Text: term.Plain.Each(configLine)})
-	}
-	return &rules.Block{Severity: severity, Lines: lines, Notes: notes}
-}
-
-// describeFindingGroup returns the text of each finding, or else one line that lists their subjects,
-// such as "Topics have no id: a, b, c and 4 more".
-func describeFindingGroup(group []Finding, maxNames int) []string {
-	var subjects, texts []string
-	for i := range group {
-		subjects = append(subjects, group[i].Subject)
-		texts = append(texts, group[i].Text)
-	}
-	if !sharesOneLine(group) {
-		return texts
-	}
-
-	template := group[0].rule.textForMany // "Topics have no id: %s"
-	return []string{strings.Replace(template, "%s", rules.ListSubjects(subjects, maxNames), 1)}
 }
 
 // printNotCheckedList prints the entries one below the other, with a label before the first.
