@@ -69,7 +69,8 @@ func (d *draft) aclTemplate(path, ancestor string) string {
 	}
 
 	// The ancestor may be older than the cluster's protection. The current controller has created
-	// /controller, so that znode has the ACL that the brokers use today.
+	// /controller, so that znode has the ACL that the brokers use today. A sensitive znode always
+	// prefers it, in case the brokers have zookeeper.set.acl and kstate doesn't know that.
 	needsProtection := d.planner.Settings.protectsNewZnodes() || znode.IsSensitivePath(path)
 	if needsProtection && !d.get(znode.ControllerPath).Missing {
 		return znode.ControllerPath

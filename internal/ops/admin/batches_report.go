@@ -130,7 +130,8 @@ func (r *batchRun) fallsShort() bool {
 	return len(r.rollout.Misses()) > 0 || leaders.Shortfall(r.plan.Leaders) != ""
 }
 
-// endWithoutWaiting ends a run with a timeout of 0, which has written its last step.
+// endWithoutWaiting ends a run with a timeout of 0, which has written its last step. The new leaders
+// of any earlier batches have not failed to take over, or the run would have stopped.
 func (r *batchRun) endWithoutWaiting() runEnding {
 	summary := notFollowedText
 	if finishedBatches := r.rollout.Progress().Batch; finishedBatches > 0 {
