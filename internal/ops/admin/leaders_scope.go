@@ -17,7 +17,7 @@ type electionScope struct {
 	// By list.
 	listed []model.TopicPartition // sorted
 
-	// By broker.
+	// By broker. Always set it, because its zero value means broker 0.
 	broker int32 // selects the partitions with a replica on it; must be model.NoBroker for the other two ways
 
 	// Options.
