@@ -131,13 +131,3 @@ func (ab *actionBuilder) electAfterReordering(r replicaReordering) Plan {
 	})
 	return sequence(plan, elect)
 }
-
-// reorderAndElect returns a plan that moves tp's best replica to the front and then requests an unclean
-// election. It also returns the new replica order, which is nil if reordering is unnecessary or impossible.
-func (rp *remedyPlanner) reorderAndElect(tp model.TopicPartition) (plan Plan, newOrder []int32) {
-	r, found := rp.feasibleReordering(tp)
-	if !found {
-		return Plan{}, nil
-	}
-	return rp.electAfterReordering(r), r.newOrder
-}

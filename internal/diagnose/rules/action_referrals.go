@@ -53,3 +53,8 @@ func migrateBack(description string, flags ...string) Plan {
 		command:     kstate("migrate back", flags),
 	})
 }
+
+// referToBroker returns a plan that tells the operator to run "kstate why" on a broker.
+func referToBroker(id int32) Plan {
+	return referToWhy(model.Subject{Kind: model.BrokerSubject, Broker: id})
+}

@@ -72,22 +72,3 @@ func hasSeparateOverdueWarning(f *finding.Finding) bool { return f.Is(LeaderNotP
 // describesOwnProgress reports whether f's text already says that its task is in progress. A deletion's text does,
 // and also says what is left on the disks.
 func describesOwnProgress(f *finding.Finding) bool { return f.Is(DeletionNotBlocked) }
-
-// topicTask returns the ID of the task of the given kind for f's topic.
-func topicTask(kind state.TaskKind, f *finding.Finding) state.TaskID {
-	return state.TaskID{Kind: kind, Topic: f.About().Topic}
-}
-
-// awaitsController reports whether f will be resolved by a step that the controller is about to take.
-// That excludes reassignments and their throttles, which are waiting for the brokers to replicate.
-func awaitsController(f *finding.Finding) bool {
-	return f.InProgress && !f.Is(ReassignmentInProgress, ReassignmentThrottled, LeftoverThrottle)
-}
-
-// workInProgress is a pseudo-rule that isn't in the rule table. Findings that are in progress share
-// one line of output whatever their kinds, and this rule supplies that line's wording.
-var workInProgress = &Rule{
-	Severity: finding.SeverityInfo,
-	Summary:  "%d changes are in progress",
-	Label:    "in progress",
-}

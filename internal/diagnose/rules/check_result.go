@@ -104,3 +104,6 @@ var severityRank = map[finding.Severity]int{
 	finding.SeverityWarning: 1,
 	finding.SeverityInfo:    2,
 }
+
+// severityExceeds reports whether a is more severe than b.
+func severityExceeds(a, b finding.Severity) bool { return mostSevereFirst(a, b) < 0 }

@@ -73,13 +73,3 @@ func (e *explanationBuilder) availabilityWithoutLeader(leader int32) string {
 func servedWithoutZooKeeper(name string) opening {
 	return unhealthyOpening("No broker is registered in ZooKeeper, but the brokers may still be serving %s", name)
 }
-
-// addUnregisteredLeaderCause adds a cause if a zombie, a broker that is running but not registered, acts as
-// tp's leader.
-func (e *explanationBuilder) addUnregisteredLeaderCause(tp model.TopicPartition) {
-	zombies := e.FindingsOf(ZombieBroker)
-	leadsPartition := func(f finding.Finding) bool { return slices.Contains(f.Partitions, tp.String()) }
-	if i := slices.IndexFunc(zombies, leadsPartition); i >= 0 {
-		e.Causes = append(e.Causes, e.causeFromFinding(&zombies[i]))
-	}
-}

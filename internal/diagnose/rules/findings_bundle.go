@@ -33,9 +33,6 @@ func singleBundle(f *finding.Finding) bundle {
 
 func (b bundle) isWorkInProgress() bool { return b.rule == workInProgress }
 
-// canShareLine reports whether the rule has a wording for several of its findings.
-func (r *Rule) canShareLine() bool { return r.Summary != "" }
-
 // text returns the bundle's whole line.
 func (b bundle) text(maxNames int) string {
 	switch {
@@ -104,9 +101,6 @@ func (b bundle) severity() finding.Severity {
 	return highest
 }
 
-// severityExceeds reports whether a is more severe than b.
-func severityExceeds(a, b finding.Severity) bool { return mostSevereFirst(a, b) < 0 }
-
 // since returns the earliest known Since time among the bundle's findings, or 0 if none is known.
 func (b bundle) since() (earliest int64) {
 	for _, f := range b.findings {
@@ -123,4 +117,12 @@ func sinceText(unixMillis int64) string {
 		return ""
 	}
 	return fmt.Sprintf(" (since %s or earlier)", time.UnixMilli(unixMillis).Format(time.DateTime))
+}
+
+// workInProgress is a pseudo-rule that isn't in the rule table. Findings that are in progress share
+// one line of output whatever their kinds, and this rule supplies that line's wording.
+var workInProgress = &Rule{
+	Severity: finding.SeverityInfo,
+	Summary:  "%d changes are in progress",
+	Label:    "in progress",
 }

@@ -128,3 +128,8 @@ func partitionNames(list []model.TopicPartition) []string {
 func reportedPartitions(list []model.TopicPartition) *finding.Reported {
 	return &finding.Reported{Partitions: partitionNames(list)}
 }
+
+// tooManyToNameEach reports whether NamePartitions summarizes the partitions instead of listing them.
+func tooManyToNameEach(partitions []model.TopicPartition) bool {
+	return len(partitions) > ShortListLen+1
+}

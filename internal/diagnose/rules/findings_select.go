@@ -95,3 +95,9 @@ func GroupByKind(list []*finding.Finding) (groups [][]*finding.Finding) {
 	}
 	return groups
 }
+
+// awaitsController reports whether f will be resolved by a step that the controller is about to take.
+// That excludes reassignments and their throttles, which are waiting for the brokers to replicate.
+func awaitsController(f *finding.Finding) bool {
+	return f.InProgress && !f.Is(ReassignmentInProgress, ReassignmentThrottled, LeftoverThrottle)
+}

@@ -5,6 +5,8 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	"kstate/model"
 )
 
 // sortedKeys returns the keys of m in ascending order.
@@ -20,4 +22,14 @@ const maxItemsShown = 12
 // overlap reports whether a and b have a broker in common.
 func overlap(a, b []int32) bool {
 	return slices.ContainsFunc(a, func(id int32) bool { return slices.Contains(b, id) })
+}
+
+// flattenPartitions flattens a map from topic names to partition numbers into a list, ordered by topic.
+func flattenPartitions(byTopic map[string][]int32) (list []model.TopicPartition) {
+	for _, topic := range sortedKeys(byTopic) {
+		for _, n := range byTopic[topic] {
+			list = append(list, model.TP(topic, n))
+		}
+	}
+	return list
 }

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"kstate/internal/cluster/state"
-	"kstate/model"
 )
 
 // This file decides whether a registered broker is working and fit to lead, judging by the brokers'
@@ -59,20 +58,4 @@ func (c *knownCluster) wasSeenToStop(id int32) bool { return slices.Contains(c.f
 // fitnessToLead returns an assessment of whether the broker is healthy enough to lead partitions.
 func (c *knownCluster) fitnessToLead(id int32) state.Fitness {
 	return c.znodes.MayLead(id)
-}
-
-// whyUnfitToLead returns the reason that the broker must not become tp's leader, or "" if there is none.
-func (c *knownCluster) whyUnfitToLead(tp model.TopicPartition, id int32) string {
-	return c.znodes.ReplicaMayLead(tp, id).Objection()
-}
-
-// partitionsBlockingShutdown returns the partitions that would block a broker's controlled shutdown because it
-// leads them and no other replica is in sync. Kafka: KafkaController.doControlledShutdown.
-func (c *knownCluster) partitionsBlockingShutdown(id int32) (partitions []model.TopicPartition) {
-	for tp, p := range partitionsNotBeingDeleted(c.view) {
-		if p.Leader() == id && len(p.Assignment.Replicas) > 1 && len(p.ISR()) == 1 {
-			partitions = append(partitions, tp)
-		}
-	}
-	return partitions
 }

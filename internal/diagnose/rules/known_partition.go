@@ -43,3 +43,20 @@ func partitionsNotBeingDeleted(v *model.View) iter.Seq2[model.TopicPartition, *m
 		}
 	}
 }
+
+// partitionsBlockingShutdown returns the partitions that would block a broker's controlled shutdown because it
+// leads them and no other replica is in sync. Kafka: KafkaController.doControlledShutdown.
+func (c *knownCluster) partitionsBlockingShutdown(id int32) (partitions []model.TopicPartition) {
+	for tp, p := range partitionsNotBeingDeleted(c.view) {
+		if p.Leader() == id && len(p.Assignment.Replicas) > 1 && len(p.ISR()) == 1 {
+			partitions = append(partitions, tp)
+		}
+	}
+	return partitions
+}
+
+// isOnlineAndStaying reports whether the broker's replica of tp is online, and the broker isn't shutting down.
+func (c *knownCluster) isOnlineAndStaying(id int32, tp model.TopicPartition) bool {
+	const includeShuttingDown = false
+	return c.view.IsReplicaOnline(id, tp, includeShuttingDown)
+}

@@ -114,3 +114,8 @@ func (c *knownCluster) offlineEvidence(
 	}
 	return blockedBy, evidence
 }
+
+// whyUnfitToLead returns the reason that the broker must not become tp's leader, or "" if there is none.
+func (c *knownCluster) whyUnfitToLead(tp model.TopicPartition, id int32) string {
+	return c.znodes.ReplicaMayLead(tp, id).Objection()
+}

@@ -94,3 +94,6 @@ func (c *knownCluster) isDeletionDisabledByFlag() bool {
 	enabled, decidedBy := c.znodes.DeletionSwitch()
 	return !enabled && decidedBy == znode.TopicDeletionFlagPath
 }
+
+// firstProblem says what is wrong with the first of the settings. There must be at least one.
+func (fatal fatalSettings) firstProblem() string { return fatal.problems[0].Text }

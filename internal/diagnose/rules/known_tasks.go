@@ -75,3 +75,8 @@ func (c *knownCluster) hostsInSyncWithNobody(topic string) (ids []int32) {
 	}
 	return ids
 }
+
+// topicTask returns the ID of the task of the given kind for f's topic.
+func topicTask(kind state.TaskKind, f *finding.Finding) state.TaskID {
+	return state.TaskID{Kind: kind, Topic: f.About().Topic}
+}

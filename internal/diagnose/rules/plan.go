@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"kstate/model"
+	"kstate/model/command"
 	"kstate/model/finding"
 )
 
@@ -152,5 +153,29 @@ func (p Plan) withoutActionsOf(other Plan) Plan {
 	p.actions = slices.DeleteFunc(slices.Clone(p.actions), func(a action) bool {
 		return slices.ContainsFunc(other.actions, func(b action) bool { return a.key() == b.key() })
 	})
+	return p
+}
+
+// withTextOnlyCondition is like withCondition, but gives the condition no machine-readable form. So programs
+// see the plan as unconditional.
+func (p Plan) withTextOnlyCondition(condition string) Plan {
+	return sequence(Plan{condition: condition}, p)
+}
+
+// withFlagAppended returns a copy of p with a flag appended to the command of its last action.
+func (p Plan) withFlagAppended(flag string) Plan {
+	p.actions = slices.Clone(p.actions)
+	last := &p.actions[len(p.actions)-1]
+	last.command.args = append(slices.Clip(last.command.args), flag)
+	return p
+}
+
+// skippedByDashboard returns a copy of p for whose actions the dashboard has nothing to do. Unlike a
+// manual step, such an action doesn't keep the dashboard from carrying out the rest of a plan.
+func (p Plan) skippedByDashboard() Plan {
+	p.actions = slices.Clone(p.actions)
+	for i := range p.actions {
+		p.actions[i].dashboardCommands = []command.Command{} // nil would mean that it can't be done
+	}
 	return p
 }

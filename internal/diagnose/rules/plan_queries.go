@@ -93,3 +93,6 @@ func (p Plan) hasConditionOnBroker(id int32) bool {
 		return c.Broker != nil && *c.Broker == id
 	})
 }
+
+// endsWithInspection reports whether the plan's last action only inspects the cluster.
+func (p Plan) endsWithInspection() bool { return p.actions[len(p.actions)-1].isReadOnly() }

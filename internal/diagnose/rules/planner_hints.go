@@ -106,8 +106,3 @@ func seeTopicHint(name string) []finding.Remedy {
 	plan := referToWhy(model.Subject{Kind: model.TopicSubject, Topic: name})
 	return []finding.Remedy{plan.Remedy(Target{})}
 }
-
-// referToBroker returns a plan that tells the operator to run "kstate why" on a broker.
-func referToBroker(id int32) Plan {
-	return referToWhy(model.Subject{Kind: model.BrokerSubject, Broker: id})
-}

@@ -130,3 +130,8 @@ func (rp *remedyPlanner) enableDeletion(*finding.Finding) Plan {
 	return manualStartStep(toRestart,
 		"set delete.topic.enable=true in the controller's server.properties, restart it, and delete the topic again")
 }
+
+// enableTopicDeletionFlag returns a plan that enables topic deletion in LinkedIn's Kafka, which has a znode for that.
+func (rp *remedyPlanner) enableTopicDeletionFlag() Plan {
+	return rp.writeZnode("write true to "+znode.TopicDeletionFlagPath, znode.TopicDeletionFlagPath, []byte("true"))
+}

@@ -15,11 +15,6 @@ import (
 // Restarting a broker without a failed directory's data is dangerous if the broker is a partition's last
 // in-sync replica. It would lead with an empty log, and the other replicas would truncate all their records.
 
-// repairLogDirOfFinding returns the plan for a finding about a broker's failed log directory.
-func repairLogDirOfFinding(rp *remedyPlanner, f *finding.Finding) Plan {
-	return rp.repairLogDir(*f.Broker)
-}
-
 // repairLogDir returns the plan for a broker with a failed log directory. It offers to replace the
 // directory only if no partition's last in-sync replica may be there.
 func (rp *remedyPlanner) repairLogDir(id int32) Plan {
@@ -72,12 +67,6 @@ func (rp *remedyPlanner) lastInSyncOnFailedDir(id int32) (partitions []model.Top
 		}
 	}
 	return partitions
-}
-
-// isOnlineAndStaying reports whether the broker's replica of tp is online, and the broker isn't shutting down.
-func (c *knownCluster) isOnlineAndStaying(id int32, tp model.TopicPartition) bool {
-	const includeShuttingDown = false
-	return c.view.IsReplicaOnline(id, tp, includeShuttingDown)
 }
 
 // giveUpLogDir returns a plan that restarts the broker without its failed log directory. The broker is the

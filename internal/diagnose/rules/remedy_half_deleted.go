@@ -61,17 +61,6 @@ func (rp *remedyPlanner) cancelToKeepLogs(topics []string, startPlan Plan) Plan 
 	return sequence(disableUnclean, cancel, startPlan.withoutActionsOf(disableUnclean))
 }
 
-// withFlagAppended returns a copy of p with a flag appended to the command of its last action.
-func (p Plan) withFlagAppended(flag string) Plan {
-	p.actions = slices.Clone(p.actions)
-	last := &p.actions[len(p.actions)-1]
-	last.command.args = append(slices.Clip(last.command.args), flag)
-	return p
-}
-
-// endsWithInspection reports whether the plan's last action only inspects the cluster.
-func (p Plan) endsWithInspection() bool { return p.actions[len(p.actions)-1].isReadOnly() }
-
 // proposeCheckingLogs proposes checking whether a possibly half-deleted topic still has its logs, and then
 // moving the controller. Moving the controller is the right fix only if the logs still exist.
 func (rp *remedyPlanner) proposeCheckingLogs(findings []*finding.Finding) []Proposal {

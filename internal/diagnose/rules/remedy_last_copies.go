@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"kstate/model"
-	"kstate/model/command"
 	"kstate/model/finding"
 )
 
@@ -31,16 +30,6 @@ func (rp *remedyPlanner) saveLogsBefore(p Plan) Plan {
 		return save.skippedByDashboard()
 	}
 	return save
-}
-
-// skippedByDashboard returns a copy of p for whose actions the dashboard has nothing to do. Unlike a
-// manual step, such an action doesn't keep the dashboard from carrying out the rest of a plan.
-func (p Plan) skippedByDashboard() Plan {
-	p.actions = slices.Clone(p.actions)
-	for i := range p.actions {
-		p.actions[i].dashboardCommands = []command.Command{} // nil would mean that it can't be done
-	}
-	return p
 }
 
 // brokersFetchingAfter returns the brokers whose replicas might resume fetching as a result of p.
@@ -72,11 +61,6 @@ func (rp *remedyPlanner) saveLogs(ids []int32) Plan {
 	}
 	save := planOf(action{verb: finding.ActionSaveLogs, brokers: brokers, description: description})
 	return save.withCaveat("as soon as a replica follows a leader, it deletes any records that the leader doesn't have")
-}
-
-// tooManyToNameEach reports whether NamePartitions summarizes the partitions instead of listing them.
-func tooManyToNameEach(partitions []model.TopicPartition) bool {
-	return len(partitions) > ShortListLen+1
 }
 
 // lastCopiesOn returns the partitions whose lost records may still be on the given brokers, and

@@ -3,7 +3,6 @@ package rules
 import (
 	"slices"
 
-	"kstate/internal/util/text"
 	"kstate/model"
 )
 
@@ -85,14 +84,6 @@ func withIntactReplicasFirst(partitions []leaderlessPartition, kept, lost []int3
 		}
 	}
 	return adjusted
-}
-
-// startInOrderAndWait is like startInOrder, but also waits for the brokers that start last.
-func (rp *remedyPlanner) startInOrderAndWait(ids []int32, offline []leaderlessPartition) Plan {
-	plan := rp.startInOrder(ids, offline)
-	startedLast := plan.actions[len(plan.actions)-1].brokers
-	andWait := text.Pluralf(len(startedLast), " and wait until it is up", " and wait until they are up")
-	return plan.withTextAppended("%s", andWait)
 }
 
 // cleanElectionMayFail reports whether a live in-sync replica has to be elected before one of the lost

@@ -158,9 +158,3 @@ func (rp *remedyPlanner) withCaveatIfOwnController(move Plan) Plan {
 func ifLastedTwoMinutes(p Plan) Plan {
 	return p.withTextOnlyCondition("if this has lasted for two minutes")
 }
-
-// withTextOnlyCondition is like withCondition, but gives the condition no machine-readable form. So programs
-// see the plan as unconditional.
-func (p Plan) withTextOnlyCondition(condition string) Plan {
-	return sequence(Plan{condition: condition}, p)
-}

@@ -133,3 +133,10 @@ func (rp *remedyPlanner) replaceRetiredReplicas(r *retirement) Plan {
 	}
 	return planOf(action{kind: RetireBroker, verb: finding.ActionRun, description: description, command: cmd})
 }
+
+// mayRememberReassignment reports whether the current controller has written tp's state, and so may have
+// started the abandoned reassignment. If it did, it would ignore a new reassignment of tp even though
+// the original request has been deleted. Kafka 2.3: KafkaController.processPartitionReassignment.
+func (rp *remedyPlanner) mayRememberReassignment(tp model.TopicPartition) bool {
+	return rp.view.Leadership(tp).ControllerEpoch == rp.view.Epoch
+}

@@ -139,8 +139,3 @@ func (rp *remedyPlanner) configTemplateOf(correction configCorrection) string {
 	}
 	return template
 }
-
-// enableTopicDeletionFlag returns a plan that enables topic deletion in LinkedIn's Kafka, which has a znode for that.
-func (rp *remedyPlanner) enableTopicDeletionFlag() Plan {
-	return rp.writeZnode("write true to "+znode.TopicDeletionFlagPath, znode.TopicDeletionFlagPath, []byte("true"))
-}

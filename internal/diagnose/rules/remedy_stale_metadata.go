@@ -2,19 +2,12 @@ package rules
 
 import (
 	"fmt"
-
-	"kstate/model/finding"
 )
 
 // This file has the remedies for a broker that is running but is missing the controller's updates, so
 // that its metadata is stale. The cause may lie with the controller, or with the connection between the two.
 //
 // Plans that deal with a rejected controller epoch skip the simulation, whose brokers remember no epoch.
-
-// staleMetadataRemedies returns the plans for a finding about a broker with stale metadata.
-func (rp *remedyPlanner) staleMetadataRemedies(f *finding.Finding) []Plan {
-	return rp.missedUpdatesRemedies(*f.Broker)
-}
 
 // missedUpdatesRemedies returns the plans for a broker that is missing the controller's updates.
 func (rp *remedyPlanner) missedUpdatesRemedies(id int32) (plans []Plan) {

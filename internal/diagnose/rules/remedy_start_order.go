@@ -154,3 +154,11 @@ func brokersSafeToStart(ids []int32, partitions []*leaderlessPartition) []int32 
 	}
 	return safe
 }
+
+// startInOrderAndWait is like startInOrder, but also waits for the brokers that start last.
+func (rp *remedyPlanner) startInOrderAndWait(ids []int32, offline []leaderlessPartition) Plan {
+	plan := rp.startInOrder(ids, offline)
+	startedLast := plan.actions[len(plan.actions)-1].brokers
+	andWait := text.Pluralf(len(startedLast), " and wait until it is up", " and wait until they are up")
+	return plan.withTextAppended("%s", andWait)
+}

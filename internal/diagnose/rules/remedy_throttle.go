@@ -28,15 +28,3 @@ func (rp *remedyPlanner) throttledReplicaKeysOf(topic string) []string {
 	keys := []string{throttle.Leader.ListKey(), throttle.Follower.ListKey()}
 	return slices.DeleteFunc(keys, func(key string) bool { return rp.topicSettings(topic)[key] == "" })
 }
-
-// measureGrowthOfMoves returns the total rate at which the partitions that are being reassigned are known
-// to grow. growthOfMoves caches the result.
-func (c *knownCluster) measureGrowthOfMoves() (rate throttle.Rate) {
-	for tp, p := range partitionsNotBeingDeleted(c.view) {
-		if p.Reassigning && p.IsOnline() {
-			log, _ := c.logWithKnownSize(p.Leader(), tp)
-			rate += throttle.Rate(max(log.Growth, 0))
-		}
-	}
-	return rate
-}

@@ -129,6 +129,3 @@ func (pass *checkPass) fatalSettingsOfOrphan(topic string) fatalSettings {
 	}
 	return fatal
 }
-
-// firstProblem says what is wrong with the first of the settings. There must be at least one.
-func (fatal fatalSettings) firstProblem() string { return fatal.problems[0].Text }

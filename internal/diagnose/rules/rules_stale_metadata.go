@@ -115,3 +115,8 @@ func explainBrokerMetadataStale(e *explanationBuilder, id int32, _ *state.Broker
 	cause.Blocking = true
 	cause.Evidence = evidence
 }
+
+// staleMetadataRemedies returns the plans for a finding about a broker with stale metadata.
+func (rp *remedyPlanner) staleMetadataRemedies(f *finding.Finding) []Plan {
+	return rp.missedUpdatesRemedies(*f.Broker)
+}
