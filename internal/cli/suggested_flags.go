@@ -123,7 +123,7 @@ func loginArguments(inv *invocation) shell.Args {
 		for _, value := range inv.rawValues(f) {
 			word := quoteArgument(value)
 			if sameFlag(f, zookeeperDigestFlag) && !strings.HasPrefix(value, "@") {
-				word = shell.Unquoted(rules.BlankLogin)
+				word = shell.Unquoted(rules.LoginPlaceholder)
 			}
 			arguments = append(arguments, shell.Option("--"+f.Name(), word)...)
 		}
@@ -197,7 +197,7 @@ func withoutSecret(name, value string) shell.Arg {
 
 	switch {
 	case name == zookeeperDigestFlag.Name() && !strings.HasPrefix(value, "@"):
-		return shell.Unquoted(rules.BlankLogin)
+		return shell.Unquoted(rules.LoginPlaceholder)
 	case isSetting && mayBeSecretSetting(key):
 		return shell.Concat(quoteArgument(key), shell.Unquoted("=..."))
 	case isAddress && strings.Contains(value, "@"): // USER:PASSWORD@HOST

@@ -147,18 +147,18 @@ func (a *Auditor) explain(f *frame.Frame, s *Snapshot, subject model.Subject, tr
 // controllerMemory returns the in-memory state of kstate's own controller at frame f.
 func controllerMemory(f *frame.Frame, s *Snapshot) rules.Memory {
 	m := rules.Memory{
-		View:       f.View,
-		Controller: f.Controller,
-		OnStandby:  f.OnStandby() && f.Past == nil,
-		Config:     s.Controller,
-		Settings:   s.Config.Settings,
-		Channels:   f.Channels,
-		Now:        f.Now,
-		Queued:     f.QueueLen,
-		Peek:       s.reader(f),
+		View:             f.View,
+		Controller:       f.Controller,
+		OnStandby:        f.OnStandby() && f.Past == nil,
+		ControllerConfig: s.Controller,
+		BrokerConfigs:    s.Config.Settings,
+		Channels:         f.Channels,
+		Now:              f.Now,
+		QueuedEvents:     f.QueueLen,
+		Peek:             s.reader(f),
 	}
 	if f.Event != nil { // Also count the event that is being processed.
-		m.Queued++
+		m.QueuedEvents++
 	}
 	return m
 }

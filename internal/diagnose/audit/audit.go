@@ -89,7 +89,7 @@ func newAudit(snap *state.Snapshot, cluster *state.Cluster, blockers []state.Zno
 	}
 	facts.ObjectionToStop = a.objectionToStop(facts)
 
-	a.checker = rules.OfCluster(cluster).With(facts)
+	a.checker = rules.OfCluster(cluster).WithFacts(facts)
 	return a
 }
 
@@ -121,6 +121,6 @@ func RunWith(ctx context.Context, from source.Source, detail rules.Detail) (*Res
 
 	task := progress.Begin(ctx, "checking the cluster", progress.Partitions)
 	defer task.End()
-	findings := a.checker.FindingsExcept(nil, detail, task)
+	findings := a.checker.FindingsWithCache(nil, detail, task)
 	return &Result{Audit: a, Findings: findings}, nil
 }

@@ -22,7 +22,7 @@ var damage = map[rules.Kind]func(c *cluster){
 
 	// The controller
 	rules.ControllerEpochUnparsable: withZnode("/controller_epoch", "x"),
-	rules.ControllerNotAnswering:    withRepeatedElections,
+	rules.ControllerKeepsChanging:   withRepeatedElections,
 	rules.ControllerWatchLost:       withControllerWatchLost,
 	rules.ControllerZnodeEdited:     withControllerIDEdited,
 	rules.ControllerZnodeUnparsable: func(c *cluster) { c.putEphemeral("/controller", "{") },

@@ -117,7 +117,7 @@ func (w *watchedCluster) randomLifetime() time.Duration {
 func (w *watchedCluster) wantLoopReported() {
 	w.t.Helper()
 	concerns := w.dashboard.Concerns
-	if concerns[0].Kind != rules.ControllerNotAnswering {
+	if concerns[0].Kind != rules.ControllerKeepsChanging {
 		w.t.Fatalf("%v: the dashboard does not begin with the loop:\n%s", w.history, concernsText(concerns))
 	}
 	wantContains(w.t, concernsText(concerns[:1]), "controller.log")

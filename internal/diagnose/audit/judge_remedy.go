@@ -47,7 +47,7 @@ func (j *judge) unsimulatedRemedy(p rules.Plan) finding.Remedy {
 
 // describe turns a plan and its harm into a remedy.
 func (j *judge) describe(p rules.Plan, h *harm) finding.Remedy {
-	withFirstAid := j.checker.WithFirstAid(p)
+	withFirstAid := j.checker.WithRealClusterSteps(p)
 	remedy := withFirstAid.Remedy(j.Target)
 	if p.CanSimulate() {
 		remedy.Steps = p.Changes()

@@ -146,7 +146,7 @@ func runShortAudit(t testing.TB, snap *state.Snapshot) (findings []finding.Findi
 // checkInDetail is like checkAndAddRemedies, but reports a dead broker either once (rules.ByBroker) or
 // for each of its replicas (rules.ByReplica).
 func checkInDetail(a *Audit, detail rules.Detail) *Result {
-	findings := a.checker.FindingsExcept(nil, detail, nil) // skips no topics, and reports no progress
+	findings := a.checker.FindingsWithCache(nil, detail, nil) // skips no topics, and reports no progress
 	a.AddRemedies(findings)
 	return &Result{Audit: a, Findings: findings}
 }

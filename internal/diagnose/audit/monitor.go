@@ -89,7 +89,7 @@ func (m *Monitor) Check(snap *state.Snapshot, f *frame.Frame) *finding.Attention
 		m.rebuildAudit(f)
 	}
 	m.frameFindings = frameFindings
-	m.znodeFindings = m.audit.checker.FindingsExcept(m.soundTopics, rules.ByBroker, nil)
+	m.znodeFindings = m.audit.checker.FindingsWithCache(m.soundTopics, rules.ByBroker, nil)
 	demoteKRaftController(m.znodeFindings, m.migration)
 	m.checkedAt = f.Now
 
@@ -123,7 +123,7 @@ func (m *Monitor) rebuildAudit(f *frame.Frame) {
 // findInFrame runs the rules that examine the frame instead of the znodes.
 func (m *Monitor) findInFrame(f *frame.Frame) []finding.Finding {
 	checker := rules.OfCluster(m.cluster).
-		With(rules.Facts{Drained: m.drained, Blockers: m.deletionBlockers}).
+		WithFacts(rules.Facts{Drained: m.drained, Blockers: m.deletionBlockers}).
 		WithLosses(m.losses).
 		GuardedBy(m.audit.checker, m.audit.Target)
 	return checker.DashboardFindings(f)

@@ -109,11 +109,11 @@ func (m *brokerMemory) departures(c *state.Cluster, now int64) map[int32]finding
 }
 
 // longStale returns the brokers whose metadata has been continuously stale for at least
-// rules.BusyFor, for rules.Facts.LongStale.
+// rules.BusyGracePeriod, for rules.Facts.LongStale.
 func (m *brokerMemory) longStale(now int64) []int32 {
 	var ids []int32
 	for _, id := range slices.Sorted(maps.Keys(m.staleSince)) {
-		if now-m.staleSince[id] >= rules.BusyFor.Milliseconds() {
+		if now-m.staleSince[id] >= rules.BusyGracePeriod.Milliseconds() {
 			ids = append(ids, id)
 		}
 	}

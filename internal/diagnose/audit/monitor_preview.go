@@ -16,7 +16,7 @@ import (
 // PreviewStop is like Result.PreviewStop but uses the cluster from the last Check. f is the frame
 // for that Check.
 func (m *Monitor) PreviewStop(c command.PreviewElection, f *frame.Frame) *model.ElectionPreview {
-	result := &Result{Audit: m.audit, Findings: m.audit.checker.FindingsExcept(nil, rules.ByBroker, nil)}
+	result := &Result{Audit: m.audit, Findings: m.audit.checker.FindingsWithCache(nil, rules.ByBroker, nil)}
 	preview := result.PreviewStop(context.Background(), c)
 
 	if why := m.whyPreviewIsUnreliable(f, c.Scope.Subject.Broker); why != "" {

@@ -24,8 +24,8 @@ func objectionWith(summary string, f *finding.Finding) objection {
 
 // shortReasons replaces the text of findings that are too long to quote and may have no headline.
 var shortReasons = map[rules.Kind]string{
-	rules.ControllerEpochMissing: "/controller_epoch is missing",
-	rules.ControllerNotAnswering: "the controller keeps changing",
+	rules.ControllerEpochMissing:  "/controller_epoch is missing",
+	rules.ControllerKeepsChanging: "the controller keeps changing",
 }
 
 // objectionBecause returns an objection that gives f as the reason for an effect.
@@ -107,8 +107,8 @@ func (a *Audit) objectionToStop(facts rules.Facts) func(id int32, cured ...int32
 	// that the answer depends on come from a separate checker with the same facts.
 	separateResult := sync.OnceValue(func() *Result {
 		separate := *a
-		separate.checker = rules.OfCluster(a.Cluster).With(facts)
-		return &Result{Audit: &separate, Findings: separate.checker.ClusterFindings()}
+		separate.checker = rules.OfCluster(a.Cluster).WithFacts(facts)
+		return &Result{Audit: &separate, Findings: separate.checker.ClusterWideFindings()}
 	})
 
 	return func(id int32, cured ...int32) string {

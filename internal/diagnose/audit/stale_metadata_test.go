@@ -214,7 +214,7 @@ func TestStaleBrokerIsAssumedBusyFor30Seconds(t *testing.T) {
 	}
 }
 
-// A broker may be just busy for rules.BusyFor, which is 30 seconds. A new write to the partition's state
+// A broker may be just busy for rules.BusyGracePeriod, which is 30 seconds. A new write to the partition's state
 // must not restart that period.
 func TestStaleMetadataBecomesErrorEvenIfZnodesKeepChanging(t *testing.T) {
 	c := clusterWith(withStaleMetadataOn(2))
@@ -224,7 +224,7 @@ func TestStaleMetadataBecomesErrorEvenIfZnodesKeepChanging(t *testing.T) {
 	}{
 		{0, finding.SeverityWarning},
 		{20 * time.Second, finding.SeverityWarning},
-		{rules.BusyFor + time.Second, finding.SeverityError},
+		{rules.BusyGracePeriod + time.Second, finding.SeverityError},
 	}
 
 	var m Monitor

@@ -16,7 +16,7 @@ import (
 // other znodes of the same topic.
 func (ab *actionBuilder) openToBrokers(deniedPath string) Plan {
 	// Before Kafka 2.4, the shell can't set ACLs recursively, so the plan covers only the one znode.
-	if ab.mayPredate24() {
+	if ab.mustAvoidKafka24Features() {
 		description := fmt.Sprintf("give all brokers write access to %s", deniedPath)
 		return ab.setACL(description, deniedPath, deniedPath)
 	}

@@ -29,7 +29,7 @@ func (ab *actionBuilder) neededReordering(tp model.TopicPartition) (r replicaReo
 	}
 
 	// Find the replica that Kafka would elect with the current order, and compare its log with the others.
-	election := ab.electionOutcome(tp, model.OfflineUncleanStrategy)
+	election := ab.successfulElection(tp, model.OfflineUncleanStrategy)
 	if election == nil || !election.Unclean {
 		return replicaReordering{}, false
 	}
@@ -56,7 +56,7 @@ func (ab *actionBuilder) neededReordering(tp model.TopicPartition) (r replicaReo
 // feasibleReordering returns the reordering that tp needs, if a reassignment can carry it out.
 func (ab *actionBuilder) feasibleReordering(tp model.TopicPartition) (r replicaReordering, found bool) {
 	r, needed := ab.neededReordering(tp)
-	if !needed || ab.mayPredate24() {
+	if !needed || ab.mustAvoidKafka24Features() {
 		return replicaReordering{}, false
 	}
 

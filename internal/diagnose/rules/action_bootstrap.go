@@ -43,7 +43,7 @@ func (ab *actionBuilder) findBootstrap() bootstrapServer {
 
 	bestFirst := slices.Concat(responding, plaintext, secured)
 	if len(bestFirst) == 0 {
-		return bootstrapServer{address: placeholder}
+		return bootstrapServer{address: unknownLocation}
 	}
 	return bestFirst[0]
 }
@@ -54,7 +54,7 @@ func (ab *actionBuilder) unfitToLead(id int32) bool { return ab.fitnessToLead(id
 
 // respondingServer returns the address at which the broker responded to kstate's queries, if it did.
 func (ab *actionBuilder) respondingServer(broker model.Broker) (server bootstrapServer, ok bool) {
-	response := ab.answer(broker.ID)
+	response := ab.answerOf(broker.ID)
 	if response == nil || response.Contact != state.Answered || response.Address == "" {
 		return bootstrapServer{}, false
 	}

@@ -80,8 +80,8 @@ func partitionOptions(partitions ...model.TopicPartition) []string {
 // whether the command is ready to run, with no values left for the operator to fill in.
 func (c commandLine) argv(target Target) (argv []string, ready bool) {
 	argv = c.withKstateFlags(target).Values()
-	isUnfilled := func(arg string) bool { return arg == placeholder || isPlaceholder(arg) }
-	return argv, !c.hasBlank() && !slices.ContainsFunc(argv, isUnfilled)
+	isUnfilled := func(arg string) bool { return arg == unknownLocation || isPlaceholder(arg) }
+	return argv, !c.hasPlaceholder() && !slices.ContainsFunc(argv, isUnfilled)
 }
 
 // withKstateFlags returns c.shellArgs, followed by the target's flags if c is a kstate command that needs them. It
@@ -89,15 +89,15 @@ func (c commandLine) argv(target Target) (argv []string, ready bool) {
 func (c commandLine) withKstateFlags(target Target) shell.Args {
 	flags := target.Flags
 	if flags == nil {
-		flags = shell.Literals("--zookeeper", placeholder)
+		flags = shell.Literals("--zookeeper", unknownLocation)
 	}
 	return finding.Action{Command: c.shellArgs(target)}.CommandLine(flags)
 }
 
-// hasBlank reports whether any of c.args is or contains a placeholder for the operator to fill in.
-func (c commandLine) hasBlank() bool {
+// hasPlaceholder reports whether any of c.args is or contains a placeholder for the operator to fill in.
+func (c commandLine) hasPlaceholder() bool {
 	return slices.ContainsFunc(c.args, func(arg string) bool {
-		return isPlaceholder(arg) || strings.Contains(arg, gap)
+		return isPlaceholder(arg) || strings.Contains(arg, embeddedPlaceholder)
 	})
 }
 
@@ -108,7 +108,7 @@ func (c commandLine) shellArgs(target Target) shell.Args {
 		switch {
 		case c.hasGlobs || isPlaceholder(arg):
 			quoted = append(quoted, shell.Unquoted(arg))
-		case strings.Contains(arg, gap):
+		case strings.Contains(arg, embeddedPlaceholder):
 			quoted = append(quoted, quoteAroundPlaceholders(arg))
 		default:
 			quoted = append(quoted, shell.Literal(arg))
@@ -119,7 +119,7 @@ func (c commandLine) shellArgs(target Target) shell.Args {
 
 // programAndArgs returns the program name and arguments, including the connection options for Kafka's tools.
 func (c commandLine) programAndArgs(target Target) []string {
-	zookeeper := cmp.Or(target.ZooKeeper, placeholder)
+	zookeeper := cmp.Or(target.ZooKeeper, unknownLocation)
 	commandConfig := option("--command-config", target.CommandConfig)
 
 	switch c.program {

@@ -17,7 +17,7 @@ func FuzzAnArgumentStaysOneArgument(f *testing.F) {
 	f.Add("a --ask-brokers b")
 
 	f.Fuzz(func(t *testing.T, topic string) {
-		if strings.Contains(topic, gap) {
+		if strings.Contains(topic, embeddedPlaceholder) {
 			t.Skip("no argument can contain a NUL")
 		}
 		cmd := kstate("topics delete --topic", []string{topic})

@@ -86,9 +86,9 @@ func (ab *actionBuilder) inheritedUncleanCaveat(topics []string) string {
 	return ""
 }
 
-// disableUncleanUrgently returns a plan that disables unclean election for topic. The plan must run before
+// disableUncleanBeforeAnyElection returns a plan that disables unclean election for topic. The plan must run before
 // a broker starts or stops or the controller changes, since any of these could trigger an election.
-func (rp *remedyPlanner) disableUncleanUrgently(topic string) Plan {
+func (rp *remedyPlanner) disableUncleanBeforeAnyElection(topic string) Plan {
 	return rp.disableUnclean([]string{topic}).
 		withTextAppended(" before any other broker starts or stops, and before the controller changes")
 }

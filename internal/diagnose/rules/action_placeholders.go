@@ -8,36 +8,36 @@ import (
 
 // This file defines what a suggested command shows where kstate lacks a value.
 
-// placeholder stands for an address or a file that kstate doesn't know. It is harmless if the
+// unknownLocation stands for an address or a file that kstate doesn't know. It is harmless if the
 // operator leaves it in, because no tool will find anything there.
-const placeholder = "..."
+const unknownLocation = "..."
 
 // A placeholder stands for a value that the operator must supply and that a tool would accept literally.
 // Placeholders are printed without quotes, so a shell rejects the command until they are filled in.
 const (
-	blankValue             = "<NEW_VALUE>"
+	valuePlaceholder       = "<NEW_VALUE>"
 	aclPlaceholder         = "<NEW_ACL>"
 	adminConfigPlaceholder = "<ADMIN_PROPERTIES>"
-	BlankLogin             = "<USER:PASSWORD>" // package cli puts it into a Target's flags
+	LoginPlaceholder       = "<USER:PASSWORD>" // package cli puts it into a Target's flags
 )
 
 // isPlaceholder reports whether the whole of arg is a placeholder.
 func isPlaceholder(arg string) bool {
-	return arg == blankValue || arg == aclPlaceholder || arg == adminConfigPlaceholder || arg == BlankLogin
+	return arg == valuePlaceholder || arg == aclPlaceholder || arg == adminConfigPlaceholder || arg == LoginPlaceholder
 }
 
-// gap marks where blankValue belongs in the middle of an argument, such as one value in a
+// embeddedPlaceholder marks where valuePlaceholder belongs in the middle of an argument, such as one value in a
 // JSON config. It is a NUL byte, which no real argument can contain.
-const gap = "\x00"
+const embeddedPlaceholder = "\x00"
 
 // quoteAroundPlaceholders quotes arg for a shell, but leaves its embedded placeholders unquoted:
 //
 //	'{"retention.ms":"'<NEW_VALUE>'"}'
 func quoteAroundPlaceholders(arg string) shell.Arg {
-	pieces := strings.Split(arg, gap)
+	pieces := strings.Split(arg, embeddedPlaceholder)
 	quoted := shell.Quoted(pieces[0])
 	for _, piece := range pieces[1:] {
-		quoted = shell.Concat(quoted, shell.Unquoted(blankValue), shell.Quoted(piece))
+		quoted = shell.Concat(quoted, shell.Unquoted(valuePlaceholder), shell.Quoted(piece))
 	}
 	return quoted
 }

@@ -45,12 +45,12 @@ func (ab *actionBuilder) reassignsByZnode(tp model.TopicPartition) bool {
 		return true
 	}
 	// If the release is uncertain, replacing a running reassignment still uses the admin request.
-	return ab.mayPredate24() && !ab.view.Partition(tp).Reassigning
+	return ab.mustAvoidKafka24Features() && !ab.view.Partition(tp).Reassigning
 }
 
-// mayPredate24 reports whether a plan should avoid the requests and tools that Kafka 2.4 added. That is so if
+// mustAvoidKafka24Features reports whether a plan should avoid the requests and tools that Kafka 2.4 added. That is so if
 // the brokers are known to be older than 2.4, or if they may be and are known to be older than 3.0.
-func (ab *actionBuilder) mayPredate24() bool {
+func (ab *actionBuilder) mustAvoidKafka24Features() bool {
 	if ab.predatesKafka24() {
 		return true
 	}

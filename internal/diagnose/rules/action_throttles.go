@@ -88,7 +88,7 @@ func (ab *actionBuilder) throttleRemovalChanges(topic string) []finding.Change {
 func (ab *actionBuilder) raiseThrottle(limits []rateLimit) Plan {
 	const ceiling = 1 << 40 // bytes per second: beyond any network, and far from an overflow
 	highestLimit := throttle.Rate(slices.MaxFunc(limits, compareRates).bytesPerSecond)
-	growthRate := ab.growthOfMoves()
+	growthRate := ab.growthRateOfMoves()
 	needed := min(2*max(highestLimit, growthRate), ceiling)
 
 	rate := throttle.Suggested

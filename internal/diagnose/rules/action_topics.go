@@ -46,7 +46,7 @@ func (ab *actionBuilder) predictCancellation(topics []string) (effects cancellat
 		}
 
 		// Remove the deletion request, unless someone already has, and thereby left the topic half deleted.
-		if !ab.needsCancelling(topic) {
+		if !ab.mustCancelBeforeStart(topic) {
 			removeRequest := finding.Change{Do: znodeDeleted, Path: znode.DeleteTopicPath(topic)}
 			effects.changes = append(effects.changes, removeRequest)
 		}
@@ -111,7 +111,7 @@ func (ab *actionBuilder) deletedLogsCaveat(topics []string) string {
 		return ""
 	}
 
-	deletionOnlySuspected := ab.doubtfulOutages()
+	deletionOnlySuspected := ab.topicsAtRiskOfErasure()
 	for _, topic := range topics {
 		if !deletionOnlySuspected[topic] {
 			return "the deletion has started, so only brokers that are down may still have the records"

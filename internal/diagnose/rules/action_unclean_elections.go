@@ -10,7 +10,7 @@ import (
 )
 
 // This file builds the plans that run unclean elections. From Kafka 2.4 on, an admin request does that for single
-// partitions (requestUnclean). Before that, it takes a topic config (electUncleanByConfig).
+// partitions (electUncleanByRequest). Before that, it takes a topic config (electUncleanByConfig).
 
 // wideElectionCaveat applies to a command that selects a whole topic or cluster instead of naming the partitions.
 const wideElectionCaveat = "the election will also cover partitions that go offline before you run it, so check its plan"
@@ -20,13 +20,13 @@ const wideElectionCaveat = "the election will also cover partitions that go offl
 // The command can then select a whole topic or the whole cluster instead of naming many partitions.
 func (ab *actionBuilder) electUnclean(partitions []model.TopicPartition, noOthersOffline bool) Plan {
 	warnings := ab.uncleanElectionWarnings(partitions)
-	if ab.mayPredate24() {
+	if ab.mustAvoidKafka24Features() {
 		return sequence(warnings, ab.electUncleanByConfig(topicsOf(partitions)))
 	}
 
 	byTopic := groupByTopic(partitions)
 	if len(byTopic) > maxSeparateCommands && noOthersOffline {
-		wholeCluster := ab.requestUnclean(partitions, []string{"--all"}).withCaveat(wideElectionCaveat)
+		wholeCluster := ab.electUncleanByRequest(partitions, []string{"--all"}).withCaveat(wideElectionCaveat)
 		return sequence(warnings, wholeCluster)
 	}
 
@@ -37,10 +37,10 @@ func (ab *actionBuilder) electUnclean(partitions []model.TopicPartition, noOther
 		tooManyToName := len(ofTopic) > maxSeparateCommands
 		coversAllOffline := noOthersOffline || len(ofTopic) == topic.PartitionCounts[model.OfflinePartition]
 		if tooManyToName && coversAllOffline {
-			wholeTopic := ab.requestUnclean(ofTopic, option("--topic", topic.Name)).withCaveat(wideElectionCaveat)
+			wholeTopic := ab.electUncleanByRequest(ofTopic, option("--topic", topic.Name)).withCaveat(wideElectionCaveat)
 			steps = append(steps, wholeTopic)
 		} else {
-			steps = append(steps, ab.requestUnclean(ofTopic, partitionOptions(ofTopic...)))
+			steps = append(steps, ab.electUncleanByRequest(ofTopic, partitionOptions(ofTopic...)))
 		}
 	}
 
@@ -49,9 +49,9 @@ func (ab *actionBuilder) electUnclean(partitions []model.TopicPartition, noOther
 	return sequence(warnings, elections.withBatchedChanges(simulatedUncleanElection(partitions...)))
 }
 
-// requestUnclean returns a plan that requests an unclean election for the given partitions, in which Kafka chooses
+// electUncleanByRequest returns a plan that requests an unclean election for the given partitions, in which Kafka chooses
 // the leaders. The scopeFlags select those partitions on the command line.
-func (ab *actionBuilder) requestUnclean(partitions []model.TopicPartition, scopeFlags []string) Plan {
+func (ab *actionBuilder) electUncleanByRequest(partitions []model.TopicPartition, scopeFlags []string) Plan {
 	names := NamePartitions(partitions)
 	description := fmt.Sprintf("run an unclean election for %s", names)
 	if len(partitions) == 1 && ab.hasOnlineCleanCandidate(partitions[0]) {

@@ -86,8 +86,8 @@ func (ab *actionBuilder) writeValueInShell(edit action, value string) Plan {
 // writeOperatorsValue is like writeValueInShell, but has a placeholder for the value and tells the operator how
 // to fill it in.
 func (ab *actionBuilder) writeOperatorsValue(edit action) Plan {
-	return ab.writeValueInShell(edit, blankValue).
-		withCaveat("replace " + blankValue + " with the znode's full value, in single quotes").
+	return ab.writeValueInShell(edit, valuePlaceholder).
+		withCaveat("replace " + valuePlaceholder + " with the znode's full value, in single quotes").
 		withCaveat(ab.znodeFormatHint(edit.path))
 }
 

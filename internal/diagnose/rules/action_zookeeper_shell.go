@@ -62,7 +62,7 @@ func (ab *actionBuilder) deleteZnodeCommand(path string, hasChildren bool) (cmd 
 	}
 
 	// Use the old name only if the brokers may be older than 2.4 and are certainly older than 3.0.
-	if ab.mayPredate24() {
+	if ab.mustAvoidKafka24Features() {
 		return commandLine{program: zookeeperShellProgram, args: []string{"rmr", path}}, ""
 	}
 

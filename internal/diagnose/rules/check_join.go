@@ -87,7 +87,7 @@ func (d dashboardIndex) supersedes(f *finding.Finding) bool {
 		return d.kinds[ControllerRival]
 	case MigrationStatePresent:
 		return d.kinds[MigrationLeftBehind]
-	case MigrationLeftBehind, StateEpochAbove, ControllerNotAnswering:
+	case MigrationLeftBehind, StateEpochAbove, ControllerKeepsChanging:
 		// Both sources report these.
 		return d.kinds[f.Kind]
 	}

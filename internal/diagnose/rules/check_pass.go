@@ -63,7 +63,7 @@ func (pass *checkPass) checkTopic(t *model.Topic, checks topicChecks) {
 // factsMissingOnlyFor returns the facts that couldn't be read for a topic, except those missing cluster-wide.
 func (pass *checkPass) factsMissingOnlyFor(topic string) state.Facts {
 	const wholeCluster = ""
-	return pass.known.Missing(topic) &^ pass.known.Missing(wholeCluster)
+	return pass.coverage.Missing(topic) &^ pass.coverage.Missing(wholeCluster)
 }
 
 // factsMissingForPartition narrows the facts that are missing for a topic to its partition p. The topic lacks

@@ -32,7 +32,7 @@ func (pass *checkPass) applyTaskStatus(f *finding.Finding) {
 		}
 
 	case state.Stuck, state.Neglected:
-		if controllerCauseID := pass.idleControllerRootCause(); controllerCauseID != "" {
+		if controllerCauseID := pass.idleControllerCauseID(); controllerCauseID != "" {
 			f.Because = controllerCauseID // a report then lists f under the controller's finding
 		}
 	}

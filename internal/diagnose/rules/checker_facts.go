@@ -8,8 +8,8 @@ import (
 // These methods give a Checker the Facts that the znodes' contents don't show. Each modifies the Checker and
 // returns it. Call them before it runs any rule, because it caches results that depend on the facts.
 
-// With replaces all of c's facts.
-func (c *Checker) With(facts Facts) *Checker {
+// WithFacts replaces all of c's facts.
+func (c *Checker) WithFacts(facts Facts) *Checker {
 	c.facts = facts
 	return c
 }

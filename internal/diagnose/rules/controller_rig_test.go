@@ -248,9 +248,9 @@ func (r *controllerRig) removeTopicByHand(name string) {
 // memory returns the controller's in-memory state, as the input for OfMemory.
 func (r *controllerRig) memory() Memory {
 	memory := Memory{
-		View:   r.engine.View(),
-		Config: r.engine.Config(),
-		Peek:   r.readZnode,
+		View:             r.engine.View(),
+		ControllerConfig: r.engine.Config(),
+		Peek:             r.readZnode,
 		Controller: model.ControllerStatus{
 			Status: "active",
 			ID:     r.engine.ActiveController(),

@@ -82,7 +82,7 @@ func (c *Checker) ExplainWith(
 		}
 		// It has left traces or is referred to, as in "There is no topic orders, but <first cause>".
 		explanation.State = notKnown
-		stateOpening = unhealthyOpening("There is no %s %s", s.Kind, text.Printable(s.Name())).linkedBy(but)
+		stateOpening = unhealthyOpening("There is no %s %s", s.Kind, text.Printable(s.Name())).joinedToCauseBy(but)
 	}
 
 	znodeChecker.builderOf(explanation).finishExplanation(stateOpening)
@@ -117,7 +117,7 @@ func (e *explanationBuilder) finishExplanation(o opening) {
 	}
 	e.warnIfNoControllerCanStart()
 
-	missing := checkFacts(e.known.Unread(), e.Subject, factsNeededFor(e.Subject.Kind))
+	missing := missingFactsAbout(e.coverage.Unread(), e.Subject, factsNeededFor(e.Subject.Kind))
 	e.conclude(o, effectsOfAnswers, missing)
 }
 

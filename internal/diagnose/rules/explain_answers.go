@@ -99,7 +99,7 @@ func (e *explanationBuilder) brokerFaultCause(id int32) (cause finding.Cause, fa
 		return finding.Cause{}, false
 	}
 
-	for _, f := range e.FindingsOf(faultKind) {
+	for _, f := range e.FindingsOfKinds(faultKind) {
 		if *f.Broker == id {
 			return e.causeFromFinding(&f), true
 		}
@@ -126,16 +126,16 @@ func (e *explanationBuilder) addUndeletedLogs(topic string) {
 		return
 	}
 	for _, id := range e.answers().IDs() {
-		isCurrent := e.answer(id) != nil // the broker hasn't stopped or restarted since it answered
+		isCurrent := e.answerOf(id) != nil // the broker hasn't stopped or restarted since it answered
 		if isCurrent && e.answers().Knows(id, state.AboutLogs) {
 			e.addRemainingLogFacts(id, topic)
 		}
 	}
 }
 
-// addUnknownUnlessAsked lists a question for the brokers as unknown, unless kstate was able to query them.
+// addQuestionForBrokers lists a question for the brokers as unknown, unless kstate was able to query them.
 // The question is a clause such as "whether the broker is responding".
-func (e *explanationBuilder) addUnknownUnlessAsked(question string) {
+func (e *explanationBuilder) addQuestionForBrokers(question string) {
 	answers := e.answers()
 	if !answers.Asked() {
 		e.NotKnown = append(e.NotKnown, question+": "+state.WhyNotAsked(e.view))

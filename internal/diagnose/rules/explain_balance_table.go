@@ -12,7 +12,7 @@ import (
 // exceeds a threshold.
 
 // balanceTable returns a row for each broker, sorted by ID.
-func (e *explanationBuilder) balanceTable(tally *leadershipTally, autoBalance balancer) []finding.BrokerBalance {
+func (e *explanationBuilder) balanceTable(tally *leadershipTally, autoBalance balancerStatus) []finding.BrokerBalance {
 	var table []finding.BrokerBalance
 	for _, id := range slices.Sorted(maps.Keys(tally.shares)) {
 		table = append(table, e.balanceRow(id, tally, autoBalance))
@@ -23,7 +23,7 @@ func (e *explanationBuilder) balanceTable(tally *leadershipTally, autoBalance ba
 // balanceRow returns a broker's row in the balance table. Of the partitions that prefer the broker but
 // have another leader, Elects lists those that automatic balancing would move back, and CannotBe those for
 // which a preferred election would fail.
-func (e *explanationBuilder) balanceRow(id int32, tally *leadershipTally, autoBalance balancer) finding.BrokerBalance {
+func (e *explanationBuilder) balanceRow(id int32, tally *leadershipTally, autoBalance balancerStatus) finding.BrokerBalance {
 	preferred := tally.shares[id]
 
 	var percent float64

@@ -18,7 +18,7 @@ import (
 
 // addBrokerFacts adds a responding broker's address, release and free disk space.
 func (e *explanationBuilder) addBrokerFacts(id int32) {
-	answer := e.answer(id)
+	answer := e.answerOf(id)
 	if answer == nil || answer.Contact != state.Answered {
 		return
 	}
@@ -38,7 +38,7 @@ func (e *explanationBuilder) addBrokerFacts(id int32) {
 // the size, directory and end offset.
 func (e *explanationBuilder) addLogFacts(tp model.TopicPartition, ids ...int32) {
 	for _, id := range model.Distinct(ids) {
-		if e.answer(id) == nil {
+		if e.answerOf(id) == nil {
 			continue
 		}
 		if log, found := e.answers().Log(id, tp); found {
@@ -74,7 +74,7 @@ func (e *explanationBuilder) addRemainingLogFacts(id int32, topic string) {
 // describeLargestTopics lists the first few topics that use the most space in a broker's log directory, each with
 // its size. It returns "none" if the directory has no logs. The broker must have answered.
 func (e *explanationBuilder) describeLargestTopics(id int32, dir string) string {
-	answer := e.answer(id)
+	answer := e.answerOf(id)
 	bytesByTopic := map[string]int64{}
 	for topic, logs := range answer.Logs {
 		for _, log := range logs {

@@ -9,7 +9,7 @@ import (
 
 // This file writes the opening, or first sentence, of "kstate why topic" for a topic that is being deleted.
 // An opening about a stuck deletion quotes the cause itself. Any other is followed by the first cause, if there
-// is one, and linkedBy chooses the words between the two:
+// is one, and joinedToCauseBy chooses the words between the two:
 //
 //	Deletion of orders is stuck: broker 2 is down and still hosts 3 replicas
 //	Deletion of orders is in progress, and nothing in ZooKeeper is blocking it
@@ -25,11 +25,11 @@ func (e *explanationBuilder) deletionOpening(name string) opening {
 
 	switch {
 	case e.State == deletionRunning:
-		return e.runningDeletionOpening(name).linkedBy(also)
+		return e.runningDeletionOpening(name).joinedToCauseBy(also)
 	case e.view.TopicsWithDeletionStarted.Has(name):
-		return healthyOpening("Deletion of %s has started", name).linkedBy(also)
+		return healthyOpening("Deletion of %s has started", name).joinedToCauseBy(also)
 	case e.knows(state.ControllerMemory):
-		return healthyOpening("Deletion of %s is queued", name).linkedBy(also)
+		return healthyOpening("Deletion of %s is queued", name).joinedToCauseBy(also)
 	}
 	return e.deletionOpeningByAge(name)
 }
@@ -49,7 +49,7 @@ func (e *explanationBuilder) blockedDeletionOpening(name, reason string) opening
 
 // runningDeletionOpening returns the opening for a deletion whose replicas are being deleted.
 func (e *explanationBuilder) runningDeletionOpening(name string) opening {
-	unanswered := e.facts.Blockers[name].unanswered
+	unanswered := e.facts.Blockers[name].yetToRespond
 	if len(unanswered) == 0 {
 		return healthyOpening("Deletion of %s is running: some brokers have not responded yet", name)
 	}
@@ -68,15 +68,15 @@ func (e *explanationBuilder) deletionOpeningByAge(name string) opening {
 	case state.InProgress:
 		inProgress := healthyOpening("Deletion of %s is in progress", name)
 		if e.deletionIsOnlyFinding() {
-			return inProgress.linkedBy(and) // ", and nothing in ZooKeeper is blocking it"
+			return inProgress.joinedToCauseBy(and) // ", and nothing in ZooKeeper is blocking it"
 		}
-		return inProgress.linkedBy(also)
+		return inProgress.joinedToCauseBy(also)
 	case state.AgeUnknown:
 		return healthyOpening("Deletion of %s has been requested, and nothing in ZooKeeper is blocking it", name).
-			linkedBy(however)
+			joinedToCauseBy(however)
 	}
 	return healthyOpening("Deletion of %s has been requested, and nothing in ZooKeeper is blocking it. "+
-		"If it takes more than a few seconds, see kstate why controller", name).linkedBy(also)
+		"If it takes more than a few seconds, see kstate why controller", name).joinedToCauseBy(also)
 }
 
 // deletionIsOnlyFinding reports whether there is nothing to tell about a topic that is being deleted, except for

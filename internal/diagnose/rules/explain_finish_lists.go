@@ -12,7 +12,7 @@ import (
 // finishLists completes and sorts the explanation's lists. The verdict must have been set. If any required
 // data couldn't be read, missing describes it; otherwise it is nil.
 func (e *explanationBuilder) finishLists(missing *state.MissingFacts) {
-	e.NotKnown = append(e.NotKnown, e.known.NotRead(factsNeededFor(e.Subject.Kind))...)
+	e.NotKnown = append(e.NotKnown, e.coverage.NotRead(factsNeededFor(e.Subject.Kind))...)
 	if e.Undecided && missing != nil && missing.Reason == state.PermissionDenied {
 		e.addNoPermissionCause(missing.Path)
 	}

@@ -74,7 +74,7 @@ func (e *explanationBuilder) explainReplicaFromISR(tp model.TopicPartition, p *m
 		Text:     "it has not caught up with its leader",
 		Blocking: true,
 		Evidence: []finding.Evidence{e.stateEvidence(tp)},
-		Remedies: e.hints(e.plansForMissingReplicas(tp, p, id)...),
+		Remedies: e.hints(e.bringReplicasIntoISR(tp, p, id)...),
 	}
 	e.Causes = append(e.Causes, cause)
 	return unhealthyOpening("The %s replica on broker %d is not in sync: %s", tp, id, cause.Text)

@@ -53,8 +53,8 @@ func undecidedOpening(format string, args ...any) opening {
 	return opening{healthy: state.Undecided, statement: fmt.Sprintf(format, args...)}
 }
 
-// linkedBy returns a copy of o that is joined to the first cause by l.
-func (o opening) linkedBy(l link) opening {
+// joinedToCauseBy returns a copy of o that is joined to the first cause by l.
+func (o opening) joinedToCauseBy(l link) opening {
 	o.link = l
 	return o
 }

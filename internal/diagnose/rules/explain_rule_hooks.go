@@ -34,7 +34,7 @@ func withBrokerResponse(
 	explain func(e *explanationBuilder, id int32, response *state.BrokerAnswer, cause *finding.Cause),
 ) explainFunc {
 	return func(e *explanationBuilder, f *finding.Finding, cause *finding.Cause) {
-		if response := e.answer(*f.Broker); response != nil {
+		if response := e.answerOf(*f.Broker); response != nil {
 			explain(e, *f.Broker, response, cause)
 		}
 	}
@@ -104,7 +104,7 @@ func (e *explanationBuilder) explainPendingElection(f *finding.Finding, cause *f
 	cause.Evidence = []finding.Evidence{e.citeZnodeAs(f.Path, "a preferred election request")}
 
 	// The election fails if it includes a partition that never had a leader, and so does a controller's startup.
-	if tp, found := e.neverLedInElection(); found {
+	if tp, found := e.partitionThatBreaksElection(); found {
 		cause.Text += fmt.Sprintf("; a new controller cannot start, because %s never had a leader", tp)
 		cause.Blocking = true
 		cause.Evidence = append(cause.Evidence, e.stateEvidence(tp))

@@ -24,9 +24,9 @@ func (e *explanationBuilder) explainState() opening {
 	}
 
 	// In each of the following situations, the usual explanation would mislead.
-	missing := e.known.Unread().CheckTopicFacts(e.Subject.Topic, state.LiveBrokers|state.Assignments)
+	missing := e.coverage.Unread().CheckTopicFacts(e.Subject.Topic, state.LiveBrokers|state.Assignments)
 	if missing != nil {
-		return e.unreadOpening(missing)
+		return e.unknownStateOpening(missing)
 	}
 	if e.Memory && !e.controllerStatus().Self {
 		return e.explainFromInactiveController()
@@ -68,9 +68,9 @@ func (e *explanationBuilder) explainFromInactiveController() opening {
 	return undecidedOpening("%s", capitalizeFirst(e.Causes[0].Text))
 }
 
-// unreadOpening marks the subject's state as unknown because required data couldn't be read, and returns
+// unknownStateOpening marks the subject's state as unknown because required data couldn't be read, and returns
 // an opening that says so. Relying on the incomplete data would make brokers appear down or partitions absent.
-func (e *explanationBuilder) unreadOpening(missing *state.MissingFacts) opening {
+func (e *explanationBuilder) unknownStateOpening(missing *state.MissingFacts) opening {
 	e.State = notKnown
 	if e.Subject.Kind == model.PartitionSubject {
 		e.Availability = notKnown

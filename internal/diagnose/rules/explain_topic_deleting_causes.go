@@ -27,7 +27,7 @@ func (e *explanationBuilder) slowBrokerCauses(name string) (causes []finding.Cau
 func (e *explanationBuilder) slowBrokerCause(id int32) finding.Cause {
 	faultCause, hasFault := e.brokerFaultCause(id)
 	switch {
-	case e.answer(id).HasFailedDir():
+	case e.answerOf(id).HasFailedDir():
 		return finding.Cause{
 			Kind: OfflineLogDir,
 			Text: fmt.Sprintf(
@@ -52,7 +52,7 @@ func (e *explanationBuilder) slowBrokerCause(id int32) finding.Cause {
 // noting that the reassignment isn't delaying the topic's deletion. It returns nil if any of the
 // given blockers is a reassignment.
 func (e *explanationBuilder) ignoredReassignmentCauses(name string, blockers []blocker) (causes []finding.Cause) {
-	if slices.ContainsFunc(blockers, func(b blocker) bool { return b.kind == movingPartition }) {
+	if slices.ContainsFunc(blockers, func(b blocker) bool { return b.kind == blockedByReassignment }) {
 		return nil
 	}
 

@@ -25,7 +25,7 @@ type Facts struct {
 
 	// Only the dashboard knows these.
 	Stopped   []int32                 // brokers that were seen to stop but are still registered
-	LongStale []int32                 // brokers whose metadata has been stale for BusyFor without interruption
+	LongStale []int32                 // brokers whose metadata has been stale for BusyGracePeriod without interruption
 	Drained   map[int32]finding.Drain // brokers that kstate has moved leadership away from
 	Hold      Hold                    // whether kstate's own controller is paused
 	Blockers  Blockers                // what each topic deletion is waiting for

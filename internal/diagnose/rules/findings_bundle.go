@@ -33,8 +33,8 @@ func singleBundle(f *finding.Finding) bundle {
 
 func (b bundle) isWorkInProgress() bool { return b.rule == workInProgress }
 
-// text returns the bundle's whole line.
-func (b bundle) text(maxNames int) string {
+// fullLine returns the bundle's whole line.
+func (b bundle) fullLine(maxNames int) string {
 	switch {
 	case b.isWorkInProgress():
 		return describeWorkInProgress(b.findings, maxNames)
@@ -80,7 +80,7 @@ func (b bundle) spans(leadStyle term.Style, maxNames int, causeSince int64) []te
 	if b.isWorkInProgress() {
 		lead = workInProgress.Label
 	}
-	rest := strings.TrimPrefix(b.text(maxNames), lead)
+	rest := strings.TrimPrefix(b.fullLine(maxNames), lead)
 
 	// Compare the times as they are printed, to the second.
 	since := sinceText(b.since())

@@ -31,7 +31,7 @@ func (pass *checkPass) reportBlockedDeletion(topic string, blockers []blocker) *
 	}
 
 	switch {
-	case first.kind == disabledDeletion:
+	case first.kind == blockedByConfig:
 		_, settingName := pass.znodes.DeletionSwitch()
 		return pass.reportf(f, "%s will not be deleted: %s is false", topic, settingName)
 	case first.isStall(): // the controller is idle, although the deletion is unfinished
@@ -47,13 +47,13 @@ func (pass *checkPass) reportBlockedDeletion(topic string, blockers []blocker) *
 // is none. A finding with that ID in its Because field is listed under the finding about that problem.
 func (b blocker) rootCauseID() string {
 	switch b.kind {
-	case downHost:
+	case blockedByDownBroker:
 		return downBrokerCauseID(b.broker)
-	case failedHostDir:
+	case blockedByFailedDir:
 		return failedLogDirCauseID(b.broker)
-	case unreachableHost:
+	case blockedByUnreachableBroker:
 		return brokerProblemCauseID(AddressNotRoutable, b.broker)
-	case silentHost:
+	case blockedBySilentBroker:
 		return brokerProblemCauseID(BrokerSilent, b.broker)
 	}
 	return ""
@@ -63,14 +63,14 @@ func (b blocker) rootCauseID() string {
 // satisfy isStall.
 func (b blocker) whyStuck() string {
 	switch b.kind {
-	case unconfirmedReplica:
+	case blockedByUnconfirmedReplica:
 		replica := model.Replica{TopicPartition: b.partition, Broker: b.broker}
 		return fmt.Sprintf("broker %d responded but did not confirm that it deleted replica %s", b.broker, replica)
-	case missingState:
+	case blockedByMissingState:
 		return fmt.Sprintf("the controller needs the state znode for %s, which is gone", b.partition)
-	case leftoverMark: // the topic is still marked as ineligible for deletion
+	case blockedByIneligibility: // the topic is still marked as ineligible for deletion
 		return "the cause is gone, but the controller is not retrying"
-	default: // failedEvent
+	default: // blockedByControllerError
 		return "the controller stopped after an error, such as a rejected write; see its log"
 	}
 }
@@ -90,30 +90,30 @@ func (c *knownCluster) splitBlockers(blockers []blocker) (brokerIDs []int32, oth
 	namedBrokers := map[int32]bool{}
 	for _, b := range blockers {
 		switch b.kind {
-		case downHost, stoppingHost, unreachableHost,
-			slowHost, silentHost:
+		case blockedByDownBroker, blockedByShutdown, blockedByUnreachableBroker,
+			blockedByRemainingLogs, blockedBySilentBroker:
 			brokerIDs = append(brokerIDs, b.broker)
 			namedBrokers[b.broker] = true
-		case failedHostDir:
+		case blockedByFailedDir:
 			others = append(others, fmt.Sprintf("a log directory on broker %d", b.broker))
 			namedBrokers[b.broker] = true
-		case failedReplica, unconfirmedReplica:
+		case blockedByReplicaError, blockedByUnconfirmedReplica:
 			// If the replica's broker has already been named, the replica adds nothing.
 			if !namedBrokers[b.broker] {
 				others = append(others, "a replica that could not be deleted")
 			}
-		case disabledDeletion:
+		case blockedByConfig:
 			_, settingName := c.znodes.DeletionSwitch() // normally delete.topic.enable
 			others = append(others, settingName+", which is false")
-		case movingPartition:
+		case blockedByReassignment:
 			others = append(others, "the reassignment of "+b.partition.String())
-		case unseenResponse:
+		case blockedByUnseenResponse:
 			others = append(others, "a broker's response (probably)")
-		case missingState:
+		case blockedByMissingState:
 			others = append(others, "a missing state znode")
-		case leftoverMark:
+		case blockedByIneligibility:
 			others = append(others, "a new controller")
-		case failedEvent:
+		case blockedByControllerError:
 			others = append(others, "a new controller (after an error)")
 		}
 	}

@@ -33,9 +33,9 @@ func Deletions(fromDashboard Blockers, findingLists ...[]finding.Finding) map[st
 
 	// A response that is merely outstanding is no sign of a problem, so it goes in Awaited, not Waits.
 	for topic, blockers := range fromDashboard {
-		if len(blockers.unanswered) > 0 {
+		if len(blockers.yetToRespond) > 0 {
 			deletion := byTopic[topic]
-			deletion.Awaited = &finding.Blockers{Brokers: blockers.unanswered}
+			deletion.Awaited = &finding.Blockers{Brokers: blockers.yetToRespond}
 			byTopic[topic] = deletion
 		}
 	}

@@ -30,12 +30,12 @@ func TestFindingsDocListsEveryKind(t *testing.T) {
 		stalledFollowerRules[0].Kind: "Replication",
 		recordRules[0].Kind:          "Lost records and transactions",
 		rackRules[0].Kind:            "Replica placement",
-		internalRules[0].Kind:        "Internal topics",
+		internalTopicRules[0].Kind:   "Internal topics",
 		deletionRules[0].Kind:        "Topic deletion",
 		requestRules[0].Kind:         "Elections and reassignments",
 		settingRules[0].Kind:         "Configuration",
 		accessRules[0].Kind:          "Access to ZooKeeper",
-		screenRules[0].Kind:          "Dashboard only",
+		dashboardRules[0].Kind:       "Dashboard only",
 	}
 
 	var doc strings.Builder

@@ -51,12 +51,12 @@ func DescribeNewFindings(before, after []finding.Finding, maxNames int) []string
 
 	// As in an audit, each root cause is followed by its effects.
 	var lines []string
-	for _, p := range paragraphs(added) {
+	for _, p := range groupIntoParagraphs(added) {
 		if p.cause != nil {
 			lines = append(lines, text.Printable(p.cause.Text))
 		}
 		for _, b := range p.bundles(ShortListLen) {
-			lines = append(lines, b.text(maxNames))
+			lines = append(lines, b.fullLine(maxNames))
 		}
 	}
 	return lines

@@ -42,7 +42,7 @@ func mergedOutageParagraph(outage []*paragraph) *paragraph {
 	anyStillRunning := false
 	for _, p := range outage {
 		brokers = append(brokers, *p.cause.Broker)
-		effects = append(effects, p.effects)
+		effects = append(effects, p.members)
 		if p.cause.RunsUnregistered {
 			anyStillRunning = true
 		}
@@ -61,7 +61,7 @@ func mergedOutageParagraph(outage []*paragraph) *paragraph {
 	return &paragraph{
 		severity:    outage[0].severity,
 		cause:       &cause,
-		effects:     slices.Concat(effects...),
+		members:     slices.Concat(effects...),
 		deadBrokers: brokers,
 	}
 }

@@ -17,14 +17,14 @@ import (
 type paragraph struct {
 	severity finding.Severity   // the highest in the paragraph
 	cause    *finding.Finding   // nil if there is no root cause
-	effects  []*finding.Finding // all the findings except the root cause
+	members  []*finding.Finding // all the findings except the root cause
 
 	// deadBrokers is nil unless the paragraphs of many dead brokers were merged into this one.
 	deadBrokers []int32
 }
 
-// paragraphs groups findings by root cause, or else by similarity. The most severe groups come first.
-func paragraphs(list []finding.Finding) []*paragraph {
+// groupIntoParagraphs groups findings by root cause, or else by similarity. The most severe groups come first.
+func groupIntoParagraphs(list []finding.Finding) []*paragraph {
 	var report []*paragraph
 
 	// Each root cause starts a paragraph.
@@ -108,7 +108,7 @@ func partitionsWithRedundantISREmpty(list []finding.Finding) map[string]bool {
 }
 
 func (p *paragraph) add(f *finding.Finding) {
-	p.effects = append(p.effects, f)
+	p.members = append(p.members, f)
 	if severityExceeds(f.Severity, p.severity) {
 		p.severity = f.Severity
 	}
@@ -123,19 +123,19 @@ func (p *paragraph) firstFinding() *finding.Finding {
 	if p.cause != nil {
 		return p.cause
 	}
-	return p.effects[0]
+	return p.members[0]
 }
 
 // bundles groups the findings other than the root cause into lines, in the order of the rule table. Findings of
 // one kind share a line if there are more than maxLinesPerKind of them and their rule allows it.
 func (p *paragraph) bundles(maxLinesPerKind int) []bundle {
 	// In a paragraph with no root cause, either all the findings are in progress or none is.
-	if p.cause == nil && p.effects[0].InProgress {
-		return []bundle{{findings: p.effects, rule: workInProgress}}
+	if p.cause == nil && p.members[0].InProgress {
+		return []bundle{{findings: p.members, rule: workInProgress}}
 	}
 
 	findingsByKind := map[Kind][]*finding.Finding{}
-	for _, f := range p.effects {
+	for _, f := range p.members {
 		// A dead broker's finding already counts its replicas, so they need no lines of their own.
 		countedByCause := p.cause != nil && f.Is(ReplicaOnMissingBroker)
 		if !countedByCause {

@@ -15,7 +15,7 @@ func TestEffectDoesNotRepeatTimeOfItsCause(t *testing.T) {
 	for delayMillis, want := range wantTimesByDelayMillis {
 		p := &paragraph{
 			cause:   &finding.Finding{Kind: BrokerDown, Text: "cause", Since: causeSince},
-			effects: []*finding.Finding{{Kind: OfflinePartition, Text: "effect", Since: causeSince + delayMillis}},
+			members: []*finding.Finding{{Kind: OfflinePartition, Text: "effect", Since: causeSince + delayMillis}},
 		}
 
 		block := fmt.Sprint(p.block(p.bundles(ShortListLen), 0))

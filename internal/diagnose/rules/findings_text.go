@@ -23,7 +23,7 @@ import (
 // remedies use target's connection flags.
 func WriteFindings(w io.Writer, s *state.Cluster, list []finding.Finding, maxNames int, target Target) error {
 	out := term.NewPrinter(w)
-	body := mergeDeadBrokers(paragraphs(list)) // many dead brokers share one paragraph
+	body := mergeDeadBrokers(groupIntoParagraphs(list)) // many dead brokers share one paragraph
 
 	if out.OnTerminal() && len(body) > 1 {
 		printAuditSummary(out, list, body[0].severity)

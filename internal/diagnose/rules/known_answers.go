@@ -21,15 +21,15 @@ func (c *knownCluster) answers() state.BrokerAnswers {
 	return c.znodes.BrokerAnswers()
 }
 
-// answer returns the broker's response, or nil if the broker wasn't queried or has stopped or
+// answerOf returns the broker's response, or nil if the broker wasn't queried or has stopped or
 // restarted since.
-func (c *knownCluster) answer(id int32) *state.BrokerAnswer {
+func (c *knownCluster) answerOf(id int32) *state.BrokerAnswer {
 	return c.znodes.Answer(id)
 }
 
-// condition returns what is known about the broker: whether it is registered, responds to kstate and
+// brokerCondition returns what is known about the broker: whether it is registered, responds to kstate and
 // hears from the controller.
-func (c *knownCluster) condition(id int32) state.Condition { return c.znodes.Condition(id) }
+func (c *knownCluster) brokerCondition(id int32) state.Condition { return c.znodes.Condition(id) }
 
 // firstResponder returns the first broker that responded or, if none did, the first one queried. At least
 // one broker must have been queried.
@@ -49,12 +49,12 @@ func (c *knownCluster) runsUnregistered(id int32) bool { return c.znodes.View().
 
 // isZombie reports whether a broker responded although it isn't registered.
 func (c *knownCluster) isZombie(id int32) bool {
-	return c.anyRunsUnregistered() && c.condition(id) == state.BrokerCutOffFromZooKeeper
+	return c.anyRunsUnregistered() && c.brokerCondition(id) == state.BrokerCutOffFromZooKeeper
 }
 
 // isHung reports whether a broker that isn't registered accepts connections, but doesn't respond.
 func (c *knownCluster) isHung(id int32) bool {
-	return c.anyRunsUnregistered() && c.condition(id) == state.BrokerHung
+	return c.anyRunsUnregistered() && c.brokerCondition(id) == state.BrokerHung
 }
 
 // anyRunsUnregistered reports whether any broker is running without being registered. It is cheap and

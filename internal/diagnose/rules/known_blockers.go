@@ -25,20 +25,20 @@ type blockerKind uint8
 // The kinds of blockers, in the order in which they are listed. A host is a broker that has a
 // replica of the topic.
 const (
-	disabledDeletion   blockerKind = iota // topic deletion is turned off
-	downHost                              // a host is not registered
-	failedHostDir                         // a replica is in a failed log directory
-	stoppingHost                          // a host is in controlled shutdown
-	unreachableHost                       // the controller can't connect to a host's address
-	movingPartition                       // a partition is being reassigned
-	slowHost                              // a host still lists logs of the topic
-	failedReplica                         // a host responded to StopReplica with an error
-	silentHost                            // a host has not responded to StopReplica
-	unseenResponse                        // a response is missing, but kstate can't tell whose
-	unconfirmedReplica                    // a host's response left out a replica
-	missingState                          // replicas can't go offline without a state znode
-	leftoverMark                          // the topic is still ineligible, but the cause is gone
-	failedEvent                           // an error, such as a rejected write, ended the work
+	blockedByConfig             blockerKind = iota // topic deletion is turned off
+	blockedByDownBroker                            // a host is not registered
+	blockedByFailedDir                             // a replica is in a failed log directory
+	blockedByShutdown                              // a host is in controlled shutdown
+	blockedByUnreachableBroker                     // the controller can't connect to a host's address
+	blockedByReassignment                          // a partition is being reassigned
+	blockedByRemainingLogs                         // a host still lists logs of the topic
+	blockedByReplicaError                          // a host responded to StopReplica with an error
+	blockedBySilentBroker                          // a host has not responded to StopReplica
+	blockedByUnseenResponse                        // a response is missing, but kstate can't tell whose
+	blockedByUnconfirmedReplica                    // a host's response left out a replica
+	blockedByMissingState                          // replicas can't go offline without a state znode
+	blockedByIneligibility                         // the topic is still ineligible, but the cause is gone
+	blockedByControllerError                       // an error, such as a rejected write, ended the work
 )
 
 // A blocker is one thing that a topic deletion is waiting for.
@@ -48,7 +48,7 @@ type blocker struct {
 	// Each of these is set only for the kinds that it applies to.
 	broker    int32
 	partition model.TopicPartition
-	reason    model.IneligibleReason // for leftoverMark
+	reason    model.IneligibleReason // for blockedByIneligibility
 
 	onlyInMemory bool // only the controller's in-memory state shows it, so a copy of the znodes lacks it
 	uncertain    bool // it may no longer apply, for example if the broker responded before it died
@@ -58,7 +58,7 @@ type blocker struct {
 // by itself. A stall looks like work in progress, so it can be detected only while the controller is idle.
 func (b blocker) isStall() bool {
 	switch b.kind {
-	case unconfirmedReplica, missingState, leftoverMark, failedEvent:
+	case blockedByUnconfirmedReplica, blockedByMissingState, blockedByIneligibility, blockedByControllerError:
 		return true
 	}
 	return false
@@ -67,8 +67,8 @@ func (b blocker) isStall() bool {
 // namesBroker reports whether b.broker is set.
 func (b blocker) namesBroker() bool {
 	switch b.kind {
-	case downHost, failedHostDir, stoppingHost, unreachableHost,
-		slowHost, failedReplica, silentHost, unconfirmedReplica:
+	case blockedByDownBroker, blockedByFailedDir, blockedByShutdown, blockedByUnreachableBroker,
+		blockedByRemainingLogs, blockedByReplicaError, blockedBySilentBroker, blockedByUnconfirmedReplica:
 		return true
 	}
 	return false
@@ -86,19 +86,19 @@ func (b blocker) compare(other blocker) int {
 // For the blockers that a new controller would face, see state.Cluster.Blockers.
 func (c *knownCluster) deletionBlockers(topic string) []blocker {
 	if !c.deleteEnabled() {
-		return []blocker{{kind: disabledDeletion}}
+		return []blocker{{kind: blockedByConfig}}
 	}
 
 	list := c.blockersFromBestSource(topic)
 	for _, id := range c.unreachableHosts(topic) {
-		list = append(list, blocker{kind: unreachableHost, broker: id})
+		list = append(list, blocker{kind: blockedByUnreachableBroker, broker: id})
 	}
 
 	// If nothing else explains a blocked deletion, blame the brokers that still have its logs.
 	task := c.deletionTask(topic)
 	if len(list) == 0 && task.Status == state.Blocked {
 		for _, id := range task.Undeleted {
-			list = append(list, blocker{kind: slowHost, broker: id})
+			list = append(list, blocker{kind: blockedByRemainingLogs, broker: id})
 		}
 	}
 
@@ -131,12 +131,12 @@ func (c *knownCluster) blockersInZnodes(topic string) (list []blocker) {
 		case b.Kind == state.DisabledDeletion:
 			// deletionBlockers checks for this itself.
 		case b.Kind == state.MovingPartition:
-			list = append(list, blocker{kind: movingPartition, partition: b.Partition})
+			list = append(list, blocker{kind: blockedByReassignment, partition: b.Partition})
 		case c.view.IsLive(b.Broker):
 			// The replica is offline although its broker is up.
-			list = append(list, blocker{kind: failedHostDir, broker: b.Broker})
+			list = append(list, blocker{kind: blockedByFailedDir, broker: b.Broker})
 		default:
-			list = append(list, blocker{kind: downHost, broker: b.Broker})
+			list = append(list, blocker{kind: blockedByDownBroker, broker: b.Broker})
 		}
 	}
 	return list

@@ -24,9 +24,9 @@ type topicBlockers struct {
 	list     []blocker
 	isQueued bool // the controller has queued the deletion, whether or not ZooKeeper still has the request
 
-	// unanswered lists the brokers that have yet to respond to StopReplica. They become blockers only after
+	// yetToRespond lists the brokers that have yet to respond to StopReplica. They become blockers only after
 	// a timeout.
-	unanswered []int32
+	yetToRespond []int32
 
 	// The next frame's entry builds on these.
 	topic          *model.Topic // the version that list was computed from; each version has its own pointer
@@ -37,7 +37,7 @@ type topicBlockers struct {
 // Equal reports whether the two sets of blockers would produce the same findings.
 func (all Blockers) Equal(other Blockers) bool {
 	return maps.EqualFunc(all, other, func(a, b topicBlockers) bool {
-		return a.isQueued == b.isQueued && slices.Equal(a.list, b.list) && slices.Equal(a.unanswered, b.unanswered)
+		return a.isQueued == b.isQueued && slices.Equal(a.list, b.list) && slices.Equal(a.yetToRespond, b.yetToRespond)
 	})
 }
 

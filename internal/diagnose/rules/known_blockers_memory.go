@@ -27,7 +27,7 @@ func (c *knownCluster) blockersInMemory(memory *deletionMemory, topic string) []
 			continue
 		}
 		if r.DeletionError != model.ErrNone { // in an earlier response
-			found[blocker{kind: failedReplica, broker: r.Broker, partition: tp, onlyInMemory: true}] = true
+			found[blocker{kind: blockedByReplicaError, broker: r.Broker, partition: tp, onlyInMemory: true}] = true
 		}
 		if b, ok := c.mainBlockerOfReplica(memory, tp, r); ok {
 			found[b] = true
@@ -39,7 +39,7 @@ func (c *knownCluster) blockersInMemory(memory *deletionMemory, topic string) []
 			// Check c.view too, because Kafka's flag may be left over from an earlier topic of this name.
 			tp := model.TP(topic, n)
 			if p.Reassigning && c.view.IsBeingReassigned(tp) {
-				found[blocker{kind: movingPartition, partition: tp}] = true
+				found[blocker{kind: blockedByReassignment, partition: tp}] = true
 			}
 		}
 	}
@@ -60,23 +60,23 @@ func (c *knownCluster) mainBlockerOfReplica(
 
 	switch {
 	case !c.view.IsLiveOrShuttingDown(id) && c.view.ShowsWhoIsDown():
-		return blocker{kind: downHost, broker: id}, true
+		return blocker{kind: blockedByDownBroker, broker: id}, true
 	case c.view.OnOfflineDir(id, tp):
-		return blocker{kind: failedHostDir, broker: id}, true
+		return blocker{kind: blockedByFailedDir, broker: id}, true
 	}
 
 	// Only the controller's in-memory state shows the other reasons.
 	switch {
 	case r.OfflineDir:
-		b = blocker{kind: failedHostDir, broker: id}
+		b = blocker{kind: blockedByFailedDir, broker: id}
 	case !awaitsResponse && slices.Contains(memory.view.ShuttingDown(), id):
-		b = blocker{kind: stoppingHost, broker: id}
+		b = blocker{kind: blockedByShutdown, broker: id}
 	case awaitsResponse && memory.isResponseOverdue(id):
-		b = blocker{kind: silentHost, broker: id}
+		b = blocker{kind: blockedBySilentBroker, broker: id}
 	case awaitsResponse && memory.hasAllResponsesFrom(id):
-		b = blocker{kind: unconfirmedReplica, broker: id, partition: tp}
+		b = blocker{kind: blockedByUnconfirmedReplica, broker: id, partition: tp}
 	case memory.failedToTakeOffline(tp, r) && c.isKnownToBeAbsent(znode.TopicPartitionStatePath(tp)):
-		b = blocker{kind: missingState, partition: tp}
+		b = blocker{kind: blockedByMissingState, partition: tp}
 	default:
 		return blocker{}, false
 	}
@@ -113,12 +113,12 @@ func (c *knownCluster) blockersOfStalledDeletion(memory *deletionMemory, topic s
 
 	if memory.isBlockedAsIneligible(topic) {
 		reason := memory.view.IneligibleReason(topic)
-		return []blocker{{kind: leftoverMark, reason: reason, onlyInMemory: true}}
+		return []blocker{{kind: blockedByIneligibility, reason: reason, onlyInMemory: true}}
 	}
 	awaitsResponses := t.ReplicaCounts[model.ReplicaDeletionStarted] != 0
 	if memory.view.TopicsWithDeletionStarted.Has(topic) && !awaitsResponses {
 		// An error has ended the event that was deleting the topic, and Kafka schedules no retry.
-		return []blocker{{kind: failedEvent, onlyInMemory: true}}
+		return []blocker{{kind: blockedByControllerError, onlyInMemory: true}}
 	}
 	return nil
 }

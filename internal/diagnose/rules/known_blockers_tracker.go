@@ -28,9 +28,9 @@ func (t deletionTracker) trackAsController(topic string, previous topicBlockers)
 
 	// Start to list the pending responses once the controller has nothing else to do. From then on, keep
 	// listing them even while it handles other events.
-	wasWaiting := len(previous.unanswered) > 0
+	wasWaiting := len(previous.yetToRespond) > 0
 	if t.memory.isIdle() || wasWaiting {
-		current.unanswered = t.memory.brokersYetToRespond(topic)
+		current.yetToRespond = t.memory.brokersYetToRespond(topic)
 	}
 	return current
 }
@@ -66,10 +66,10 @@ func (t deletionTracker) observedBlockers(topic string, inFrame, previous topicB
 	// disappear. But the controller doesn't watch those lists, so the topic stays ineligible for deletion.
 	// Kafka retries only after a broker's return, a reassignment or a failover.
 	hasSpecificCause := slices.ContainsFunc(inFrame.list, func(b blocker) bool {
-		return b.kind != failedEvent
+		return b.kind != blockedByControllerError
 	})
 	if len(inFrame.deadBrokers) > 0 && !hasSpecificCause {
-		return []blocker{{kind: leftoverMark, reason: model.OfflineReplicas, onlyInMemory: true}}
+		return []blocker{{kind: blockedByIneligibility, reason: model.OfflineReplicas, onlyInMemory: true}}
 	}
 
 	if len(inFrame.list) > 0 {
@@ -117,7 +117,7 @@ func (t deletionTracker) blockingDeadBrokers(inFrame, previous topicBlockers) []
 		dead = t.cluster.downBrokersAmong(previous.deadBrokers)
 	}
 	for _, b := range inFrame.list {
-		if b.kind == downHost && !b.uncertain && !slices.Contains(dead, b.broker) {
+		if b.kind == blockedByDownBroker && !b.uncertain && !slices.Contains(dead, b.broker) {
 			dead = append(dead, b.broker)
 		}
 	}
@@ -129,13 +129,13 @@ func (t deletionTracker) blockingDeadBrokers(inFrame, previous topicBlockers) []
 func (c *knownCluster) blockersOnceBegun(topic string, now int64) []blocker {
 	list := c.blockersInZnodes(topic)
 	blockedInZnodes := len(list) > 0
-	list = slices.DeleteFunc(list, func(b blocker) bool { return b.kind == movingPartition })
+	list = slices.DeleteFunc(list, func(b blocker) bool { return b.kind == blockedByReassignment })
 
 	// If the znodes show only reassignments, state.Backlog considers the deletion blocked and so never
 	// reports it as overdue. Report it here.
 	onlyReassignments := blockedInZnodes && len(list) == 0
 	if onlyReassignments && c.hasOverdueDeletionRequest(topic, now) {
-		return []blocker{{kind: unseenResponse, onlyInMemory: true}}
+		return []blocker{{kind: blockedByUnseenResponse, onlyInMemory: true}}
 	}
 
 	markUncertain(list)

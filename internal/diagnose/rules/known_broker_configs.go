@@ -34,7 +34,7 @@ func (c *knownCluster) brokerTraits() engine.BrokerTraits {
 // allowsUnclean reports whether the topic allows unclean leader election. A topic without a config of its
 // own gets the default of the broker that is the controller.
 func (c *knownCluster) allowsUnclean(topic string) bool {
-	return c.settings.AllowsUnclean(topic, c.controllerStatus().ID)
+	return c.configLookup.AllowsUnclean(topic, c.controllerStatus().ID)
 }
 
 // deleteEnabled reports whether topic deletion is enabled.

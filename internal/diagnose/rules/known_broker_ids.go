@@ -43,7 +43,7 @@ func (c *knownCluster) possibleOldIDs(newcomer int32) (ids []int32, matchedByLog
 // logsOfNewcomer returns the existing partitions for which newcomer is known to have logs. Such logs are all
 // strays, because nothing is assigned to it.
 func (c *knownCluster) logsOfNewcomer(newcomer int32) []model.TopicPartition {
-	response := c.answer(newcomer)
+	response := c.answerOf(newcomer)
 	if response == nil {
 		return nil
 	}

@@ -40,12 +40,12 @@ func (c *knownCluster) firstOfflineCauseID(tp model.TopicPartition, brokers []in
 			return failedLogDirCauseID(broker)
 		}
 	}
-	return c.firstFaultRootCause(brokers...)
+	return c.firstFaultCauseID(brokers...)
 }
 
-// firstFaultRootCause returns the root cause ID for the first of the brokers that is registered but not
+// firstFaultCauseID returns the root cause ID for the first of the brokers that is registered but not
 // working, or "" if there is none.
-func (c *knownCluster) firstFaultRootCause(brokers ...int32) string {
+func (c *knownCluster) firstFaultCauseID(brokers ...int32) string {
 	for _, broker := range brokers {
 		fault := c.brokerFault(broker)
 		if fault == BrokerMetadataStale {
@@ -61,8 +61,8 @@ func (c *knownCluster) firstFaultRootCause(brokers ...int32) string {
 // causeIDOfStaleMetadata blames the controller for a broker's stale metadata if it has missed the broker's
 // restart. Otherwise it blames the finding about the stale metadata, which may cover several brokers.
 func (c *knownCluster) causeIDOfStaleMetadata(broker int32) string {
-	if causeID := c.missedRestartRootCause(broker); causeID != "" {
+	if causeID := c.missedRestartCauseID(broker); causeID != "" {
 		return causeID
 	}
-	return brokerProblemCauseID(BrokerMetadataStale, c.brokerOfStaleFinding(broker))
+	return brokerProblemCauseID(BrokerMetadataStale, c.staleFindingSubject(broker))
 }

@@ -76,7 +76,7 @@ func (c *knownCluster) topicZnodeDiffersFromMemory(topic string) bool {
 // settingEvidence returns evidence showing the effective value of a config for a topic on a broker, and
 // where that value comes from.
 func (c *knownCluster) settingEvidence(topic string, broker int32, key string) finding.Evidence {
-	setting := c.settings.Find(key, topic, broker)
+	setting := c.configLookup.Find(key, topic, broker)
 	if setting.Path != "" {
 		return c.citeZnode(setting.Path, key+"="+setting.Value, "")
 	}

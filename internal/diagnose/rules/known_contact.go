@@ -13,12 +13,12 @@ import (
 // brokerFault returns the kind of finding that reports why a registered broker isn't working, or
 // "" if it has no known fault.
 func (c *knownCluster) brokerFault(id int32) Kind {
-	response := c.answer(id)
+	response := c.answerOf(id)
 	if response == nil {
 		return ""
 	}
 
-	condition := c.condition(id)
+	condition := c.brokerCondition(id)
 	mayBeShuttingDown := c.znodes.ShuttingDown(id) != state.No // a suspicion is enough
 	switch {
 	case condition == state.BrokerUnknown:
@@ -27,7 +27,7 @@ func (c *knownCluster) brokerFault(id int32) Kind {
 		return BrokerStopping
 	case condition == state.BrokerSilent:
 		return faultOfUnresponsiveBroker(response)
-	case condition == state.BrokerCutOffFromController && c.isStale(id):
+	case condition == state.BrokerCutOffFromController && c.hasMissedUpdates(id):
 		return BrokerMetadataStale
 	}
 	return ""
@@ -44,12 +44,12 @@ func faultOfUnresponsiveBroker(query *state.BrokerAnswer) Kind {
 // hungOrFirewalled reports whether connections to a registered broker time out. The two causes are
 // indistinguishable, because a hung process looks like a firewall once its listen backlog is full.
 func (c *knownCluster) hungOrFirewalled(id int32) bool {
-	return c.condition(id) == state.BrokerSilent && c.answer(id).ConnectTimedOut()
+	return c.brokerCondition(id) == state.BrokerSilent && c.answerOf(id).ConnectTimedOut()
 }
 
 // hearsFromController reports whether the broker's responses show that the controller's requests reach it.
 func (c *knownCluster) hearsFromController(id int32) bool {
-	return c.condition(id) == state.BrokerUp && c.answers().Knows(id, state.AboutLeaders)
+	return c.brokerCondition(id) == state.BrokerUp && c.answers().Knows(id, state.AboutLeaders)
 }
 
 // wasSeenToStop reports whether a broker was seen to stop but is still registered.

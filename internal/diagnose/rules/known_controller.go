@@ -14,14 +14,14 @@ import (
 //
 //	ControllerNotDraining    it has made no progress on the backlog for a long time
 //	ControllerNotReacting    it has ignored a broker's death or return
-//	ControllerNotAnswering   controllers keep being elected and resigning
+//	ControllerKeepsChanging   controllers keep being elected and resigning
 
 // noKnownControllerProblem means that the controller is working, or that nothing shows otherwise.
 const noKnownControllerProblem Kind = ""
 
-// classifyController returns the kind of finding that explains why the cluster has no working
+// findControllerProblem returns the kind of finding that explains why the cluster has no working
 // controller. Other code calls controllerProblem, which caches the result.
-func (c *knownCluster) classifyController() Kind {
+func (c *knownCluster) findControllerProblem() Kind {
 	// With the controller's in-memory state at hand, there is no need to infer its condition from znodes.
 	if c.knows(state.ControllerMemory) || !c.knows(state.ControllerID) {
 		return noKnownControllerProblem
@@ -35,7 +35,7 @@ func (c *knownCluster) classifyController() Kind {
 	case model.ControllerAbsent:
 		return c.classifyAbsentController()
 	case model.ControllerUnstable: // each broker that is elected fails to start
-		return ControllerNotAnswering
+		return ControllerKeepsChanging
 	case model.ControllerNotRegistered:
 		return ControllerNotRegistered
 	case model.ControllerPersistent:
@@ -52,7 +52,7 @@ func (c *knownCluster) classifyController() Kind {
 // classifyAbsentController returns the problem of a cluster without a /controller znode.
 func (c *knownCluster) classifyAbsentController() Kind {
 	if c.controllersKeepResigning() {
-		return ControllerNotAnswering
+		return ControllerKeepsChanging
 	}
 	brokersStillHaveTimeToElect := c.Patience() == state.ForVacancy
 	if brokersStillHaveTimeToElect {
@@ -76,7 +76,7 @@ func (c *knownCluster) classifyControllerByBacklog() Kind {
 	case backlog.Tasks(state.Neglected) != nil:
 		return ControllerNotReacting
 	case c.controllersKeepResigning():
-		return ControllerNotAnswering
+		return ControllerKeepsChanging
 	case editVerdict == state.RoleMaybeEdited: // a mere suspicion comes last
 		return ControllerZnodeEdited
 	}
@@ -89,9 +89,9 @@ func (c *knownCluster) controllersKeepResigning() bool {
 	return found
 }
 
-// idleControllerRootCause returns the ID of the root cause (see Finding.Because) for work that the controller
+// idleControllerCauseID returns the ID of the root cause (see Finding.Because) for work that the controller
 // has left undone, or "" if no finding blames the controller.
-func (c *knownCluster) idleControllerRootCause() string {
+func (c *knownCluster) idleControllerCauseID() string {
 	switch kind := c.controllerProblem(); kind {
 	case ControllerNotDraining, ControllerNotReacting, ControllerZnodeEdited:
 		return brokerProblemCauseID(kind, c.controllerStatus().ID)
@@ -99,12 +99,12 @@ func (c *knownCluster) idleControllerRootCause() string {
 	return ""
 }
 
-// missedRestartRootCause returns the result of idleControllerRootCause if the controller has yet to handle the
+// missedRestartCauseID returns the result of idleControllerCauseID if the controller has yet to handle the
 // broker's restart, and "" otherwise.
-func (c *knownCluster) missedRestartRootCause(id int32) string {
+func (c *knownCluster) missedRestartCauseID(id int32) string {
 	handleRestart := state.TaskID{Kind: state.HandleReturn, Broker: id}
 	if c.taskStatus(handleRestart) == state.NotPending {
 		return ""
 	}
-	return c.idleControllerRootCause()
+	return c.idleControllerCauseID()
 }

@@ -32,9 +32,9 @@ func describeController(controller model.ControllerStatus) string {
 	return fmt.Sprintf("broker %d is the controller", controller.ID)
 }
 
-// succeedingController returns the broker that has taken over as controller while kstate's own controller, whose
+// successorController returns the broker that has taken over as controller while kstate's own controller, whose
 // status is given, still considers itself active.
-func (c *knownCluster) succeedingController(own model.ControllerStatus) (id int32, ok bool) {
+func (c *knownCluster) successorController(own model.ControllerStatus) (id int32, ok bool) {
 	controllerZnode, exists := c.readZnode(znode.ControllerPath)
 	epochZnode, _ := c.readZnode(znode.ControllerEpochPath)
 	if !own.Self || !exists {

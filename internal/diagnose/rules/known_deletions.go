@@ -18,11 +18,11 @@ import (
 //
 // Two questions are answered separately, and a topic can be in both results:
 //
-//   - halfDeleted: does the topic look half deleted? It has no leaders, and its logs are or may be gone.
-//   - doubtfulOutages: short of that certainty, could starting a broker erase a partition's last copy?
+//   - halfDeletedTopics: does the topic look half deleted? It has no leaders, and its logs are or may be gone.
+//   - topicsAtRiskOfErasure: short of that certainty, could starting a broker erase a partition's last copy?
 
 // findHalfDeleted returns the topics that are (state.Yes) or may be (state.Undecided) half deleted.
-// halfDeleted caches the result.
+// halfDeletedTopics caches the result.
 func (c *knownCluster) findHalfDeleted() map[string]state.Verdict {
 	if c.isPastedOutput() || c.view.OfflinePartitionCount == 0 {
 		return nil
@@ -37,7 +37,7 @@ func (c *knownCluster) findHalfDeleted() map[string]state.Verdict {
 
 	// Add the fully offline topics that the controller still has queued for deletion. The brokers'
 	// responses may be missing, or may be older than the removal of the logs.
-	for _, topic := range c.queuedWithoutRequest() {
+	for _, topic := range c.deletionsWithoutRequest() {
 		if verdicts[topic] != state.Yes && isEveryPartitionOffline(c.view.Topic(topic)) {
 			verdicts[topic] = state.Undecided
 		}
@@ -49,9 +49,9 @@ func isEveryPartitionOffline(t *model.Topic) bool {
 	return t.PartitionCounts[model.OfflinePartition] == t.PartitionCount()
 }
 
-// queuedWithoutRequest returns the sorted topics that the controller will delete even though their
+// deletionsWithoutRequest returns the sorted topics that the controller will delete even though their
 // deletion requests have been removed.
-func (c *knownCluster) queuedWithoutRequest() (topics []string) {
+func (c *knownCluster) deletionsWithoutRequest() (topics []string) {
 	// Compare the controller's memory (Facts.Blockers) with ZooKeeper (c.view).
 	for topic, inMemory := range c.facts.Blockers {
 		isQueuedInZooKeeper := c.view.IsQueued(topic)
@@ -72,10 +72,10 @@ func (c *knownCluster) queuedWithoutRequest() (topics []string) {
 	return slices.Compact(topics)
 }
 
-// findDoubtfulOutages returns the topics in which starting a broker may erase the last copy of an offline
-// partition, because the topic may be half deleted. It omits the topics that certainly are. doubtfulOutages
+// findTopicsAtRiskOfErasure returns the topics in which starting a broker may erase the last copy of an offline
+// partition, because the topic may be half deleted. It omits the topics that certainly are. topicsAtRiskOfErasure
 // caches the result.
-func (c *knownCluster) findDoubtfulOutages() map[string]bool {
+func (c *knownCluster) findTopicsAtRiskOfErasure() map[string]bool {
 	if c.facts.Snapshot == nil {
 		return nil
 	}
@@ -90,7 +90,7 @@ func (c *knownCluster) findDoubtfulOutages() map[string]bool {
 
 	topics := map[string]bool{}
 	for _, topic := range candidates {
-		if c.view.KnowsTopic(topic) && c.halfDeleted()[topic] != state.Yes {
+		if c.view.KnowsTopic(topic) && c.halfDeletedTopics()[topic] != state.Yes {
 			topics[topic] = true
 		}
 	}
@@ -108,11 +108,11 @@ func (c *knownCluster) startMayTruncateOthers(tp model.TopicPartition, mayHaveRe
 	return nextLeaderIsDown && len(model.Without(mayHaveRecords, l.ISR)) > 0
 }
 
-// suspectsDeletion looks up topic in halfDeleted, for use in a finding. It ignores a topic that may lack
+// halfDeletionToReport looks up topic in halfDeletedTopics, for use in a finding. It ignores a topic that may lack
 // leaders only because the controller has yet to elect them. Warnings on plans must not wait for that, so they
-// use halfDeleted directly.
-func (c *knownCluster) suspectsDeletion(topic string) (verdict state.Verdict, found bool) {
-	verdict, found = c.halfDeleted()[topic]
+// use halfDeletedTopics directly.
+func (c *knownCluster) halfDeletionToReport(topic string) (verdict state.Verdict, found bool) {
+	verdict, found = c.halfDeletedTopics()[topic]
 	if found && c.mayStillElectLeadersOf(topic) {
 		return state.No, false
 	}
@@ -122,27 +122,27 @@ func (c *knownCluster) suspectsDeletion(topic string) (verdict state.Verdict, fo
 // mayStillElectLeadersOf reports whether the controller has an election pending for topic, and isn't known to
 // have queued its deletion.
 func (c *knownCluster) mayStillElectLeadersOf(topic string) bool {
-	return c.znodes.Backlog().AwaitsElection(topic) && !slices.Contains(c.queuedWithoutRequest(), topic)
+	return c.znodes.Backlog().AwaitsElection(topic) && !slices.Contains(c.deletionsWithoutRequest(), topic)
 }
 
 // mentionHalfDeletion takes the usual explanation of why a partition of topic is offline. It returns another
 // one if the topic is half deleted, adds a sentence if it may be, and otherwise returns it unchanged.
 func (c *knownCluster) mentionHalfDeletion(topic, explanation string) string {
-	verdict, looksHalfDeleted := c.suspectsDeletion(topic)
+	verdict, looksHalfDeleted := c.halfDeletionToReport(topic)
 	switch {
 	case verdict == state.Yes:
 		return "the live brokers no longer have its records, " +
 			"probably because the topic was being deleted and the request was removed by hand"
-	case looksHalfDeleted || c.doubtfulOutages()[topic]:
+	case looksHalfDeleted || c.topicsAtRiskOfErasure()[topic]:
 		return explanation + ". Its log may be gone if the topic was being deleted and the request was removed by hand"
 	}
 	return explanation
 }
 
-// needsCancelling reports whether topic has no deletion request, but its deletion has to be cancelled before its
+// mustCancelBeforeStart reports whether topic has no deletion request, but its deletion has to be cancelled before its
 // brokers start.
-func (c *knownCluster) needsCancelling(topic string) bool {
-	return c.halfDeleted()[topic] == state.Yes || c.doubtfulOutages()[topic]
+func (c *knownCluster) mustCancelBeforeStart(topic string) bool {
+	return c.halfDeletedTopics()[topic] == state.Yes || c.topicsAtRiskOfErasure()[topic]
 }
 
 // cancellationNeedsElection reports whether cancelling topic's deletion would leave a partition offline until the

@@ -147,7 +147,7 @@ func TestDeletionNamesAwaitedBrokerAtOnce(t *testing.T) {
 
 	blockers := BlockersOf(rig.deletionZnodes(), shown, noEarlierBlockers)
 
-	checkList(t, "awaited brokers", blockers["t"].unanswered, 2)
+	checkList(t, "awaited brokers", blockers["t"].yetToRespond, 2)
 	checkEqual(t, "blockers", len(blockers["t"].list), 0)
 	explanation := mustExplain(t, rig.checker().WithBlockers(blockers), model.TopicSubject, "t")
 	checkFound(t, explanation, false)

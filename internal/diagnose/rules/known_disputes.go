@@ -25,7 +25,7 @@ func (c *knownCluster) disputeOf(tp model.TopicPartition) *state.ReportedPartiti
 }
 
 // findRolledBack returns the sorted partitions whose state znodes appear to have been restored from a
-// backup. c.rolledBack caches the result.
+// backup. c.rolledBackPartitions caches the result.
 func (c *knownCluster) findRolledBack() []state.ReportedPartition {
 	// The usual sign is that the brokers report a higher leader epoch than ZooKeeper.
 	partitions := c.znodes.AheadOfZnodes()
@@ -76,7 +76,7 @@ func (c *knownCluster) isServedDespiteZnode(tp model.TopicPartition) bool {
 
 // isServedDespiteRollback reports whether tp's state znode was rolled back, but the brokers have kept their leader.
 func (c *knownCluster) isServedDespiteRollback(tp model.TopicPartition) bool {
-	partitions := c.rolledBack()
+	partitions := c.rolledBackPartitions()
 	i, found := slices.BinarySearchFunc(partitions, tp, compareReportedPartition)
 	if !found {
 		return false
@@ -101,7 +101,7 @@ func (c *knownCluster) isServedFromOlderState(tp model.TopicPartition) bool {
 	}
 
 	for _, id := range reported.ISR {
-		if c.condition(id) != state.BrokerUp {
+		if c.brokerCondition(id) != state.BrokerUp {
 			return false
 		}
 	}
@@ -119,8 +119,8 @@ func (c *knownCluster) brokersAreBehindZnode(reported *state.ReportedPartition) 
 	return reported.Epoch < stored.LeaderEpoch
 }
 
-// missingTopics returns the topics that the brokers serve but ZooKeeper doesn't have.
-func (c *knownCluster) missingTopics() []string {
+// topicsOnlyOnBrokers returns the topics that the brokers serve but ZooKeeper doesn't have.
+func (c *knownCluster) topicsOnlyOnBrokers() []string {
 	// A topic may have appeared in ZooKeeper since the brokers were queried.
 	missingWhenQueried := slices.Clone(c.answers().Symptoms.MissingTopics)
 	return slices.DeleteFunc(missingWhenQueried, c.view.KnowsTopic)

@@ -48,7 +48,7 @@ func (c *knownCluster) whyNoLeaderIsElected(tp model.TopicPartition) (descriptio
 		return description, []finding.Evidence{configEvidence, c.stateEvidence(misconfigured)}
 	}
 
-	if election := c.electionOutcome(tp, model.OfflineStrategy); election != nil {
+	if election := c.successfulElection(tp, model.OfflineStrategy); election != nil {
 		return fmt.Sprintf("broker %d could lead it but has not been elected", election.Leader), nil
 	}
 	return "a leader could be elected, but the controller has not elected one", nil
@@ -113,9 +113,9 @@ func (c *knownCluster) hasStateFromLaterEpoch(p *model.Partition) bool {
 	return p.Leadership != nil && p.Leadership.ControllerEpoch > c.view.Epoch && !c.epochUnknown()
 }
 
-// failingElection returns an offline partition whose invalid topic config fails all elections, and the error
+// findElectionFailure returns an offline partition whose invalid topic config fails all elections, and the error
 // that the controller gets from that config. configErr is nil if there is no such partition. electionFailure
 // caches the result.
-func (c *knownCluster) failingElection() (misconfigured model.TopicPartition, configErr error) {
+func (c *knownCluster) findElectionFailure() (misconfigured model.TopicPartition, configErr error) {
 	return state.FailingElection(c.view, c.readZnode)
 }

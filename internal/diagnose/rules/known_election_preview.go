@@ -16,8 +16,8 @@ func (c *knownCluster) previewElection(tp model.TopicPartition, strategy model.S
 	return &results[0]
 }
 
-// electionOutcome returns the verdict that an election would have for tp, or nil if it would elect no leader.
-func (c *knownCluster) electionOutcome(tp model.TopicPartition, strategy model.Strategy) *model.Verdict {
+// successfulElection returns the verdict that an election would have for tp, or nil if it would elect no leader.
+func (c *knownCluster) successfulElection(tp model.TopicPartition, strategy model.Strategy) *model.Verdict {
 	if result := c.previewElection(tp, strategy); result.Verdict.New != nil {
 		return &result.Verdict
 	}

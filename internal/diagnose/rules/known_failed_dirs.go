@@ -46,7 +46,7 @@ func (c *knownCluster) hasUnidentifiedFailedDir(id int32) bool {
 // working ones. The controller doesn't always learn that such a replica is offline, for example while a
 // reassignment is adding it.
 func (c *knownCluster) hasFailedDirAndNoLog(id int32, tp model.TopicPartition) bool {
-	response := c.answer(id)
+	response := c.answerOf(id)
 	if response == nil || !response.HasFailedDir() {
 		return false
 	}
@@ -60,7 +60,7 @@ func (c *knownCluster) hasFailedDirAndNoLog(id int32, tp model.TopicPartition) b
 
 // logDirEvidence returns evidence that a broker has a failed log directory.
 func (c *knownCluster) logDirEvidence(id int32) finding.Evidence {
-	response := c.answer(id)
+	response := c.answerOf(id)
 	if response == nil {
 		return memoryEvidence("broker %d reported a failed log directory", id)
 	}

@@ -11,10 +11,10 @@ import (
 
 // This file has the methods that return a cluster's findings. They differ in what they check:
 //
-//   - Findings and FindingsExcept check everything.
+//   - Findings and FindingsWithCache check everything.
 //   - FindingsAbout checks what can concern one subject.
-//   - ClusterFindings leaves out the checks of topics and partitions.
-//   - FindingsOf runs chosen rules, even if the facts that they need are unknown.
+//   - ClusterWideFindings leaves out the checks of topics and partitions.
+//   - FindingsOfKinds runs chosen rules, even if the facts that they need are unknown.
 //
 // The last two return raw findings in the order in which they were reported. The others pass them through
 // checkPass.result, which accounts for the controller's pending work and puts the most severe first.
@@ -23,7 +23,7 @@ import (
 func (c *knownCluster) Findings() []finding.Finding {
 	var noCache TopicHealthCache
 	var noProgress *progress.Task
-	return c.FindingsExcept(noCache, ByReplica, noProgress)
+	return c.FindingsWithCache(noCache, ByReplica, noProgress)
 }
 
 // A TopicHealthCache remembers whether each topic had no findings when it was last checked. Its owner must
@@ -38,9 +38,9 @@ func (h TopicHealthCache) remember(topic string, isHealthy bool) {
 	}
 }
 
-// FindingsExcept is like Findings, but skips the topics that the cache knows to be healthy. It reports its
+// FindingsWithCache is like Findings, but skips the topics that the cache knows to be healthy. It reports its
 // progress as a count of partitions to task, which may be nil.
-func (c *knownCluster) FindingsExcept(cache TopicHealthCache, detail Detail, task *progress.Task) []finding.Finding {
+func (c *knownCluster) FindingsWithCache(cache TopicHealthCache, detail Detail, task *progress.Task) []finding.Finding {
 	task.Set(0, c.view.PartitionCount())
 	pass := c.passWithClusterFindings()
 	if detail == ByBroker {
@@ -49,7 +49,7 @@ func (c *knownCluster) FindingsExcept(cache TopicHealthCache, detail Detail, tas
 	}
 	pass.findings = slices.Grow(pass.findings, c.estimateFindingCount(detail))
 
-	checks := selectTopicChecks(c.applies)
+	checks := selectTopicChecks(c.ruleApplies)
 	for t := range c.view.Topics() {
 		if !cache.isHealthy(t.Name) {
 			countBefore := len(pass.findings)
@@ -108,17 +108,17 @@ func (c *knownCluster) FindingsAbout(subject model.Subject) []finding.Finding {
 
 	pass := c.passWithClusterFindings()
 	if t := c.view.Topic(subject.Topic); subject.Topic != "" && t != nil && t.Known {
-		pass.checkTopic(t, selectTopicChecks(c.applies))
+		pass.checkTopic(t, selectTopicChecks(c.ruleApplies))
 	}
 	return About(pass.result(), subject)
 }
 
-// ClusterFindings returns the cached findings of the cluster-wide checks. The caller must not modify them.
-func (c *knownCluster) ClusterFindings() []finding.Finding { return c.clusterFindings() }
+// ClusterWideFindings returns the cached findings of the cluster-wide checks. The caller must not modify them.
+func (c *knownCluster) ClusterWideFindings() []finding.Finding { return c.clusterFindings() }
 
-// FindingsOf runs the rules of the given kinds, in order, whether or not they apply. So the findings may be
+// FindingsOfKinds runs the rules of the given kinds, in order, whether or not they apply. So the findings may be
 // false if the cluster is only partly readable, or KRaft has taken it over.
-func (c *knownCluster) FindingsOf(kinds ...Kind) []finding.Finding {
+func (c *knownCluster) FindingsOfKinds(kinds ...Kind) []finding.Finding {
 	pass := &checkPass{knownCluster: c}
 	for _, kind := range kinds {
 		pass.runWholeRule(byKind[kind])
@@ -128,14 +128,14 @@ func (c *knownCluster) FindingsOf(kinds ...Kind) []finding.Finding {
 
 // firstFindingOf runs the rules of the given kinds on the whole cluster and returns their first finding, or nil.
 func (c *knownCluster) firstFindingOf(kinds ...Kind) *finding.Finding {
-	return First(c.FindingsOf(kinds...), kinds...)
+	return First(c.FindingsOfKinds(kinds...), kinds...)
 }
 
 // findingsIgnoringDeletion returns the findings that a partition would have if its topic weren't being deleted.
 func (c *knownCluster) findingsIgnoringDeletion(tp model.TopicPartition, p *model.Partition) []finding.Finding {
 	pass := &checkPass{knownCluster: c, includeDeleting: true}
 	for rule := range pass.eachRuleInTurn() {
-		if rule.CheckPartition != nil && c.applies(rule) {
+		if rule.CheckPartition != nil && c.ruleApplies(rule) {
 			rule.CheckPartition(pass, tp, p)
 		}
 	}

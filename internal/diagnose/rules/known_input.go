@@ -13,15 +13,15 @@ import (
 
 // Memory holds a running controller's in-memory state, for use with OfMemory.
 type Memory struct {
-	View       *model.View // the brokers, topics and partitions
-	Controller model.ControllerStatus
-	OnStandby  bool            // the command "kstate control" is waiting to be told to take over
-	Config     engine.Config   // the controller's own config, which takes precedence over the brokers'
-	Settings   *config.Broker  // may be nil
-	Channels   []model.Channel // the controller's connections to the brokers
+	View             *model.View // the brokers, topics and partitions
+	Controller       model.ControllerStatus
+	OnStandby        bool            // the command "kstate control" is waiting to be told to take over
+	ControllerConfig engine.Config   // the controller's own config, which takes precedence over the brokers'
+	BrokerConfigs    *config.Broker  // may be nil
+	Channels         []model.Channel // the controller's connections to the brokers
 
-	Now    int64 // in Unix milliseconds
-	Queued int   // the number of unfinished events, including the running one
+	Now          int64 // in Unix milliseconds
+	QueuedEvents int   // the number of unfinished events, including the running one
 
 	Peek func(path string) model.Znode // reads a znode; nil if znodes can't be read
 }
@@ -31,8 +31,8 @@ type input struct {
 	// Both sources provide these.
 	view           *model.View // the brokers, topics and partitions
 	controllerInfo model.ControllerStatus
-	settings       state.Settings // finds the value that a config has for a topic or broker
-	known          state.Coverage // tells which facts are known, and why the others aren't
+	configLookup   state.Settings // finds the value that a config has for a topic or broker
+	coverage       state.Coverage // tells which facts are known, and why the others aren't
 	reader         znodeReader    // reads single znodes
 
 	// znodes holds what was learned by reading all of ZooKeeper and querying the brokers. Neither happens
@@ -50,7 +50,7 @@ type input struct {
 // missing for individual topics.
 func (in *input) knows(facts state.Facts) bool {
 	const noTopic = ""
-	missing := in.known.Missing(noTopic)
+	missing := in.coverage.Missing(noTopic)
 	return missing&facts == 0
 }
 

@@ -45,6 +45,6 @@ func (c *knownCluster) obstacleCauseID(o obstacle, tp model.TopicPartition) stri
 	case ReplicationThrottled:
 		return topicThrottleCauseID(tp.Topic)
 	default: // a problem with the broker as a whole
-		return c.firstFaultRootCause(o.broker)
+		return c.firstFaultCauseID(o.broker)
 	}
 }

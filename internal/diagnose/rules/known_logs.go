@@ -50,7 +50,7 @@ func logDirPath(answer *state.BrokerAnswer, log state.Log) string {
 func (c *knownCluster) describeLog(id int32, log state.Log) string {
 	var parts []string
 	if log.Bytes != state.Unknown {
-		parts = append(parts, text.ByteSize(log.Bytes)+" in "+logDirPath(c.answer(id), log))
+		parts = append(parts, text.ByteSize(log.Bytes)+" in "+logDirPath(c.answerOf(id), log))
 	}
 	if log.End != state.Unknown {
 		parts = append(parts, fmt.Sprintf("ending at offset %d", log.End))
@@ -61,7 +61,7 @@ func (c *knownCluster) describeLog(id int32, log state.Log) string {
 // logsOnDisk returns the topic's logs that the brokers reported in their log directories.
 func (c *knownCluster) logsOnDisk(topic string) (logs []finding.LogOnDisk) {
 	for _, id := range c.answers().IDs() {
-		answer := c.answer(id)
+		answer := c.answerOf(id)
 		if answer == nil {
 			continue
 		}

@@ -79,6 +79,6 @@ func (c *knownCluster) overlooksStateZnode(tp model.TopicPartition) bool {
 	if !c.knows(state.ControllerMemory) {
 		return false
 	}
-	canElectLeader := c.electionOutcome(tp, model.OfflineStrategy) != nil
+	canElectLeader := c.successfulElection(tp, model.OfflineStrategy) != nil
 	return canElectLeader && c.lookupZnode(znode.TopicPartitionStatePath(tp)).Exists
 }

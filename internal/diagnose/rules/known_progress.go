@@ -86,7 +86,7 @@ func copiedBytes(leader, follower state.Log) int64 {
 // logWithKnownSize returns a broker's log for tp and reports whether its size is known. A new replica that
 // has no log yet counts as empty.
 func (c *knownCluster) logWithKnownSize(id int32, tp model.TopicPartition) (log state.Log, known bool) {
-	if c.answer(id) == nil || !c.answers().Knows(id, state.AboutLogs) || c.view.OnOfflineDir(id, tp) {
+	if c.answerOf(id) == nil || !c.answers().Knows(id, state.AboutLogs) || c.view.OnOfflineDir(id, tp) {
 		return state.Log{}, false
 	}
 

@@ -15,7 +15,7 @@ import (
 // for the receiving broker's Kafka release. Brokers derive their request versions from the
 // configured protocol instead of negotiating them. Kafka: MetadataVersion.fetchRequestVersion.
 func (c *knownCluster) sendsTooNewProtocol(sender, receiver int32) bool {
-	from, to := c.answer(sender), c.answer(receiver)
+	from, to := c.answerOf(sender), c.answerOf(receiver)
 	if from == nil || to == nil || to.Newest == model.NoIBP {
 		return false // a response is missing, or the receiver's release is unknown
 	}
@@ -54,7 +54,7 @@ func (c *knownCluster) brokersTooOldFor(newBrokers []int32) (ids []int32) {
 func (c *knownCluster) lowestProtocol(ids []int32) (lowest model.InterBrokerProtocol, known bool) {
 	lowest = model.LatestIBP
 	for _, id := range ids {
-		protocol, err := model.ParseInterBrokerProtocol(c.answer(id).Settings[config.Protocol])
+		protocol, err := model.ParseInterBrokerProtocol(c.answerOf(id).Settings[config.Protocol])
 		if err != nil {
 			return model.NoIBP, false
 		}
@@ -80,11 +80,11 @@ func (c *knownCluster) tooOldToReplicate(p *model.Partition, follower int32) (ol
 // describeProtocolMismatch describes the mismatch between oldBroker's release and the other brokers' protocol.
 // At least one broker's protocol must be too new for oldBroker.
 func (c *knownCluster) describeProtocolMismatch(oldBroker int32) string {
-	answer := c.answer(oldBroker)
+	answer := c.answerOf(oldBroker)
 	releases := model.ReleaseRange{Oldest: answer.Oldest, Newest: answer.Newest}
 
 	newBrokers := c.brokersTooNewFor(oldBroker)
-	protocol := c.answer(newBrokers[0]).Settings[config.Protocol]
+	protocol := c.answerOf(newBrokers[0]).Settings[config.Protocol]
 	return fmt.Sprintf("broker %d's release (%s) is too old for %s=%s on %s",
 		oldBroker, releases, config.Protocol, protocol, model.NameBrokers(newBrokers))
 }

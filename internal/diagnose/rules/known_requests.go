@@ -60,7 +60,7 @@ func (c *knownCluster) partitionsInReassignmentRequest() map[model.TopicPartitio
 // isOrWillBeReassigned reports whether tp is being reassigned or has a pending reassignment request, which the
 // next controller would start.
 func (c *knownCluster) isOrWillBeReassigned(tp model.TopicPartition) bool {
-	return c.view.Assignment(tp).IsBeingReassigned() || c.movesRequested()[tp]
+	return c.view.Assignment(tp).IsBeingReassigned() || c.inReassignmentRequest()[tp]
 }
 
 // isObsoleteReassignment reports whether the entry for tp in /admin/reassign_partitions refers to a

@@ -23,7 +23,7 @@ func (c *knownCluster) keysOfCurrentFindings(kind Kind) map[string]bool {
 	}
 
 	keys := map[string]bool{}
-	for _, f := range c.FindingsOf(kind) {
+	for _, f := range c.FindingsOfKinds(kind) {
 		keys[findingKeyWithinKind(&f)] = true
 	}
 	c.findingKeys[kind] = keys

@@ -33,7 +33,7 @@ func (pass *checkPass) eachRuleInTurn() iter.Seq[*Rule] {
 func (c *knownCluster) runClusterRules() []finding.Finding {
 	pass := &checkPass{knownCluster: c}
 	for rule := range pass.eachRuleInTurn() {
-		if rule.CheckCluster != nil && c.applies(rule) {
+		if rule.CheckCluster != nil && c.ruleApplies(rule) {
 			rule.CheckCluster(pass)
 		}
 	}
@@ -50,7 +50,7 @@ func (c *knownCluster) runClusterRules() []finding.Finding {
 func (c *knownCluster) restsOnMissingFacts(f finding.Finding) bool {
 	rule := Of(&f)
 	subject := f.About()
-	return checkFacts(c.known, subject, rule.needs()) != nil
+	return missingFactsAbout(c.coverage, subject, rule.needs()) != nil
 }
 
 // runFrameRules runs each rule's CheckFrame function, which detects problems that the znodes alone don't reveal.
@@ -104,12 +104,12 @@ func selectTopicChecks(isSelected func(*Rule) bool) (checks topicChecks) {
 	return checks
 }
 
-// applies reports whether all the cluster-wide facts required by the rule are known.
-func (c *knownCluster) applies(rule *Rule) bool { return c.knows(rule.needs()) }
+// ruleApplies reports whether all the cluster-wide facts required by the rule are known.
+func (c *knownCluster) ruleApplies(rule *Rule) bool { return c.knows(rule.needs()) }
 
-// checkFacts returns the reason that one of the given facts is unknown for subject, or nil if all are known.
+// missingFactsAbout returns the reason that one of the given facts is unknown for subject, or nil if all are known.
 // If the subject has no topic, the facts must be known for every topic.
-func checkFacts(coverage state.Coverage, subject model.Subject, facts state.Facts) *state.MissingFacts {
+func missingFactsAbout(coverage state.Coverage, subject model.Subject, facts state.Facts) *state.MissingFacts {
 	if subject.Topic == "" {
 		return coverage.CheckFacts(facts)
 	}

@@ -30,7 +30,7 @@ func (c *knownCluster) topicSettings(topic string) map[string]string {
 	}
 
 	last.topic = topic
-	znodeData := c.settings.Own(topic)
+	znodeData := c.configLookup.Own(topic)
 	if !bytes.Equal(znodeData, last.data) {
 		last.data = znodeData
 		// The ConfigUnparsable rule reports any error, so neither the error nor a path for it is needed here.

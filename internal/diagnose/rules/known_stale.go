@@ -18,9 +18,9 @@ import (
 // Such a broker may be cut off, or merely busy. For a controller that reaches no broker at all, see
 // known_unheard_controller.go.
 
-// isStale reports whether a broker lacks metadata that it should have received. A broker that only names the
+// hasMissedUpdates reports whether a broker lacks metadata that it should have received. A broker that only names the
 // wrong controller is excused if the real one isn't sending updates.
-func (c *knownCluster) isStale(id int32) bool {
+func (c *knownCluster) hasMissedUpdates(id int32) bool {
 	if c.reportsOtherController(id) && c.znodes.StaleOn(id) == nil {
 		return c.controllerSendsUpdates()
 	}
@@ -40,8 +40,8 @@ func (c *knownCluster) controllerSendsUpdates() bool {
 	return c.controllerProblem() == "" && !isIdleOrPaused
 }
 
-// BusyFor is how long a healthy broker may take to work through the controller's requests.
-const BusyFor = 30 * time.Second
+// BusyGracePeriod is how long a healthy broker may take to work through the controller's requests.
+const BusyGracePeriod = 30 * time.Second
 
 // BusyBrokers returns the brokers whose metadata may be stale only because they are busy. The
 // result can change over time even if the cluster doesn't.
@@ -50,15 +50,15 @@ func (c *knownCluster) BusyBrokers() []int32 {
 }
 
 // mayBeBusy reports whether a broker with stale metadata may simply be catching up. It returns true
-// only if the broker has had less than BusyFor to learn of each change that it has missed.
+// only if the broker has had less than BusyGracePeriod to learn of each change that it has missed.
 func (c *knownCluster) mayBeBusy(id int32) bool {
-	if !c.isStale(id) {
+	if !c.hasMissedUpdates(id) {
 		return false
 	}
 	if slices.Contains(c.facts.LongStale, id) {
 		return false // the dashboard has seen it stay stale for too long
 	}
-	if c.missedRestartRootCause(id) != "" {
+	if c.missedRestartCauseID(id) != "" {
 		return false // the controller has failed to handle its restart
 	}
 
@@ -73,11 +73,11 @@ func (c *knownCluster) mayBeBusy(id int32) bool {
 	return true
 }
 
-// isWriteNewToBroker reports whether a broker is known to have had less than BusyFor to learn of
+// isWriteNewToBroker reports whether a broker is known to have had less than BusyGracePeriod to learn of
 // the last write to the znode at path.
 func (c *knownCluster) isWriteNewToBroker(id int32, path string) bool {
 	elapsed, known := c.timeToLearnOfWrite(id, path)
-	return known && elapsed < BusyFor
+	return known && elapsed < BusyGracePeriod
 }
 
 // mayBeAwaitingUpdate reports whether the brokers' version of a partition may differ from its state znode only
@@ -92,7 +92,7 @@ func (c *knownCluster) mayBeAwaitingUpdate(reported *state.ReportedPartition) bo
 	return (isBehind || hasSameLeadership) && c.isStateUpdateRecent(tp)
 }
 
-// isStateUpdateRecent reports whether the controller wrote tp's state less than BusyFor ago, so that
+// isStateUpdateRecent reports whether the controller wrote tp's state less than BusyGracePeriod ago, so that
 // healthy brokers may not have applied it yet.
 func (c *knownCluster) isStateUpdateRecent(tp model.TopicPartition) bool {
 	leadership := c.view.Leadership(tp)
@@ -102,7 +102,7 @@ func (c *knownCluster) isStateUpdateRecent(tp model.TopicPartition) bool {
 	}
 
 	age, known := c.timeSinceZnodeWrite(znode.TopicPartitionStatePath(tp))
-	return known && age < BusyFor
+	return known && age < BusyGracePeriod
 }
 
 // othersCanTakeOver reports whether stopping a broker would hand its work to brokers that hear from

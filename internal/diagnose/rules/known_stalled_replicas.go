@@ -79,7 +79,7 @@ func (c *knownCluster) mayLagForOtherReason(tp model.TopicPartition, p *model.Pa
 	if c.obstacleOf(tp, p, follower).kind != noLagObstacle {
 		return true // for example a faulty broker, a failed disk or a throttle
 	}
-	if c.answer(follower) == nil || c.answer(leader) == nil {
+	if c.answerOf(follower) == nil || c.answerOf(leader) == nil {
 		return true // one of them wasn't queried, or has stopped or restarted since
 	}
 	return c.brokerFault(leader) != "" || c.awaitsFirstLeaderAndIsr(follower, tp) || c.mayHaveUnseenThrottle(tp.Topic)

@@ -71,16 +71,16 @@ func stallCauseID(kind Kind, ends []int32) string {
 	return fmt.Sprintf("%s:%d:%d", kind, leader, follower)
 }
 
-// replicationStalls lists a cluster's stalls and indexes them in two ways.
-type replicationStalls struct {
+// stallIndex lists a cluster's stalls and indexes them in two ways.
+type stallIndex struct {
 	list      []*replicationStall
 	byCauseID map[string]*replicationStall
 	byReplica map[model.Replica]*replicationStall
 }
 
 // findStalls groups the stalled replicas by their likely cause. c.stalls caches the result.
-func (c *knownCluster) findStalls() replicationStalls {
-	index := replicationStalls{
+func (c *knownCluster) findStalls() stallIndex {
+	index := stallIndex{
 		byCauseID: map[string]*replicationStall{},
 		byReplica: map[model.Replica]*replicationStall{},
 	}

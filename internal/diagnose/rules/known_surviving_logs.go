@@ -19,7 +19,7 @@ func (logs survivingLogs) isEmpty() bool { return len(logs.holders) == 0 }
 // findLogsToRescue returns the surviving logs of the topics whose deletion request was removed.
 // logsToRescue caches the result.
 func (c *knownCluster) findLogsToRescue() survivingLogs {
-	return c.survivingLogsOf(sortedKeys(c.halfDeleted()))
+	return c.survivingLogsOf(sortedKeys(c.halfDeletedTopics()))
 }
 
 // survivingLogsOf returns the surviving logs of the given topics.
@@ -43,5 +43,5 @@ func (c *knownCluster) survivingLogsOf(topics []string) (logs survivingLogs) {
 // holderSeemsRunning reports whether connections to a holder either succeed or time out, as they do
 // if its process hangs.
 func (c *knownCluster) holderSeemsRunning(id int32) bool {
-	return c.answer(id).Contact != state.Unreachable || c.hungOrFirewalled(id)
+	return c.answerOf(id).Contact != state.Unreachable || c.hungOrFirewalled(id)
 }

@@ -102,7 +102,7 @@ func (c *knownCluster) rateLimitOn(tp model.TopicPartition, side throttle.Side, 
 		noTopic   = "" // the rate is a broker config
 		unlimited = math.MaxInt64
 	)
-	setting := c.settings.Find(side.RateKey(), noTopic, broker)
+	setting := c.configLookup.Find(side.RateKey(), noTopic, broker)
 	isSetInZnode := setting.Path != ""
 	rate, err := strconv.ParseInt(strings.TrimSpace(setting.Value), 10, 64)
 	if !isSetInZnode || err != nil || rate == unlimited {
@@ -201,7 +201,7 @@ func (c *knownCluster) topicConfigWrittenAt(topic string) int64 {
 }
 
 // measureGrowthOfMoves returns the total rate at which the partitions that are being reassigned are known
-// to grow. growthOfMoves caches the result.
+// to grow. growthRateOfMoves caches the result.
 func (c *knownCluster) measureGrowthOfMoves() (rate throttle.Rate) {
 	for tp, p := range partitionsNotBeingDeleted(c.view) {
 		if p.Reassigning && p.IsOnline() {

@@ -9,13 +9,13 @@ import (
 // This file detects a controller whose requests reach no broker at all. Every broker is then stale for the same
 // reason, so they share a single finding.
 
-// brokersIfNoneHearsController returns the brokers that haven't heard from the controller, if the controller
+// brokersControllerFailsToReach returns the brokers that haven't heard from the controller, if the controller
 // seems to be at fault. It returns nil if any broker has heard from it, or if one broker may simply be cut off.
-func (c *knownCluster) brokersIfNoneHearsController() []int32 {
+func (c *knownCluster) brokersControllerFailsToReach() []int32 {
 	var unaware []int32     // the brokers that haven't heard from the controller
 	var misinformed []int32 // those of them that name another controller
 	for _, id := range c.answers().IDs() {
-		response := c.answer(id)
+		response := c.answerOf(id)
 		switch {
 		case c.reportsOtherController(id):
 			unaware = append(unaware, id)
@@ -52,13 +52,13 @@ func (c *knownCluster) knowsNoPartition(id int32) bool {
 	return len(stale) >= replicaCount || c.answers().Sampled
 }
 
-// brokerOfStaleFinding returns the broker whose finding reports the given broker's stale metadata. That is
+// staleFindingSubject returns the broker whose finding reports the given broker's stale metadata. That is
 // normally the broker itself. A shared finding is about the controller if that is stale too, and otherwise about
 // the first stale broker.
-func (c *knownCluster) brokerOfStaleFinding(id int32) int32 {
+func (c *knownCluster) staleFindingSubject(id int32) int32 {
 	var sharing []int32
-	for _, unaware := range c.brokersIfNoneHearsController() {
-		if c.isStale(unaware) {
+	for _, unaware := range c.brokersControllerFailsToReach() {
+		if c.hasMissedUpdates(unaware) {
 			sharing = append(sharing, unaware)
 		}
 	}

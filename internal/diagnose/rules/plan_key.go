@@ -66,7 +66,7 @@ func (a *action) key() string {
 
 // isIdentifiedByCommand reports whether the action runs a command that has no placeholder to fill in.
 func (a *action) isIdentifiedByCommand() bool {
-	return a.verb == finding.ActionRun && a.command.program != noProgram && !a.command.hasBlank()
+	return a.verb == finding.ActionRun && a.command.program != noProgram && !a.command.hasPlaceholder()
 }
 
 // isIdentifiedByBrokers reports whether the action's verb and brokers say what to do, as in "stop broker 2".

@@ -45,9 +45,9 @@ func newRemedyPlanner(c *knownCluster) *remedyPlanner {
 	rp.worsenedByFailover = sync.OnceValue(func() *finding.Finding {
 		return c.firstFindingOf(KindsWorsenedByFailover...)
 	})
-	rp.fatalSettingFindings = sync.OnceValue(func() []finding.Finding { return c.FindingsOf(SettingStopsBrokers) })
-	rp.leaderlessPartitions = sync.OnceValue(rp.findLeaderless)
+	rp.fatalSettingFindings = sync.OnceValue(func() []finding.Finding { return c.FindingsOfKinds(SettingStopsBrokers) })
+	rp.leaderlessPartitions = sync.OnceValue(rp.findLeaderlessPartitions)
 	rp.statelessPartitions = sync.OnceValue(rp.findStatelessPartitions)
-	rp.startProposals = sync.OnceValue(rp.proposeStarts)
+	rp.startProposals = sync.OnceValue(rp.findStartProposals)
 	return rp
 }

@@ -61,7 +61,7 @@ func (rp *remedyPlanner) cachedHint(p Plan, target Target) finding.Remedy {
 		return hint
 	}
 
-	safe := rp.WithFirstAid(rp.WithPrecautions(rp.orRescue(p)))
+	safe := rp.WithRealClusterSteps(rp.WithPrecautions(rp.rescueIfDestructive(p)))
 	hint := withLossStatedFirst(safe).Remedy(target)
 	hint.AllLosses = partitionNames(safe.mayLoseRecords)
 	if safe.Else != nil {

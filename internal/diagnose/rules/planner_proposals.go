@@ -22,9 +22,9 @@ type Proposal struct {
 	// does several things at once, or is one of many that would have to be simulated.
 	LastResort bool
 
-	// Proven keeps the plan, as an untested remedy, if no simulation confirms that it helps.
+	// OfferIfUnconfirmed keeps the plan, as an untested remedy, if no simulation confirms that it helps.
 	// Set it only if the plan is safe by construction.
-	Proven bool
+	OfferIfUnconfirmed bool
 
 	// KindOverride overrides the kind of a plan that isn't simulated. Set it if the kinds of the plan's
 	// steps don't convey its purpose.
@@ -38,7 +38,7 @@ var usualRemedies = []Proposer{startBrokers, moveControllerElsewhere}
 // returned by GroupForRemedies.
 func (rp *remedyPlanner) Proposals(findings []*finding.Finding) []Proposal {
 	candidates := rp.candidatesFor(findings)
-	candidates = rp.withRescue(candidates) // replace any that would destroy the last copy of a half-deleted topic
+	candidates = rp.replaceProposalsWithRescue(candidates) // replace any that would destroy the last copy of a half-deleted topic
 	return rp.waitInsteadOfPremature(candidates)
 }
 
@@ -67,7 +67,7 @@ func (rp *remedyPlanner) candidatesFor(findings []*finding.Finding) []Proposal {
 // ZooKeeper's data is "rolled back" if it is older than what the brokers know, as after a restore from
 // a backup. The repair "rolls forward" the state znodes, and then makes the brokers accept them.
 func (rp *remedyPlanner) rollbackOverride(f *finding.Finding) (plan Plan, overrides bool) {
-	isRolledBack := len(rp.rolledBack()) > 0
+	isRolledBack := len(rp.rolledBackPartitions()) > 0
 
 	// The usual remedies would rely on znodes that are out of date.
 	if isRolledBack && !f.Is(ZooKeeperRolledBack) {
@@ -77,7 +77,7 @@ func (rp *remedyPlanner) rollbackOverride(f *finding.Finding) (plan Plan, overri
 
 	// The repair is half done. Moving the controller without the other steps would make the repaired
 	// partitions unavailable.
-	if !isRolledBack && len(rp.partitionsRolledForward()) > 0 {
+	if !isRolledBack && len(rp.partitionsWithRepairedZnodes()) > 0 {
 		return rp.finishRollForward(), true
 	}
 	return Plan{}, false

@@ -11,9 +11,9 @@ import (
 // This file has the remedies for a broker that may have come back with a new ID. Replicas are assigned
 // by ID, so the old broker then appears to be dead, and the new one, the newcomer, is idle: it has no replicas.
 
-// restoreBrokerIDs is a Proposer for findings about dead brokers. It looks for newcomers that have
+// proposeOldBrokerIDs is a Proposer for findings about dead brokers. It looks for newcomers that have
 // either a dead broker's logs or an ID that Kafka generated.
-func restoreBrokerIDs(rp *remedyPlanner, findings []*finding.Finding) (proposals []Proposal) {
+func proposeOldBrokerIDs(rp *remedyPlanner, findings []*finding.Finding) (proposals []Proposal) {
 	for _, newcomer := range rp.idleBrokers() {
 		oldIDs, hasOldLogs := rp.possibleOldIDs(newcomer)
 		hasGeneratedID := newcomer > lastStaticID
@@ -34,9 +34,9 @@ func restoreBrokerIDs(rp *remedyPlanner, findings []*finding.Finding) (proposals
 	return proposals
 }
 
-// restoreID returns the remedies for a finding about the newcomer itself. There are none if
+// plansToRestoreID returns the remedies for a finding about the newcomer itself. There are none if
 // changing its ID isn't safe.
-func (rp *remedyPlanner) restoreID(newcomer int32) []Plan {
+func (rp *remedyPlanner) plansToRestoreID(newcomer int32) []Plan {
 	oldIDs, hasOldLogs := rp.possibleOldIDs(newcomer)
 	if plan, safe := rp.chooseIDChange(newcomer, oldIDs, hasOldLogs); safe {
 		return []Plan{plan}

@@ -29,12 +29,12 @@ func (rp *remedyPlanner) adviseByState(f *finding.Finding) []Plan {
 
 	case f.Is(UncleanElectionImminent):
 		tp := partitionOf(f)
-		return append(rp.refillISR(tp), rp.disableUncleanUrgently(tp.Topic).withoutSimulation())
+		return append(rp.refillISR(tp), rp.disableUncleanBeforeAnyElection(tp.Topic).withoutSimulation())
 
 	case f.Is(DeletionMarked):
 		// A deletion waits for every broker that has a replica of the topic.
 		inspect := inspectionStep("pass --zookeeper to see what is blocking the deletion, or read controller.log")
-		return append(rp.plansForMissingBrokers(rp.deadBrokersHosting(f.Topic)), inspect)
+		return append(rp.startOrCheckBrokers(rp.deadBrokersHosting(f.Topic)), inspect)
 
 	case rp.isPastedOutput():
 		return rp.adviseOnPasteOnly(f)
@@ -47,12 +47,12 @@ func (rp *remedyPlanner) adviseOnPasteOnly(f *finding.Finding) []Plan {
 	switch {
 	case f.Is(BrokerSuspect) && rp.pasteNeedsUncleanElection():
 		// The broker seems to be down, and the election has to wait for it.
-		return rp.plansForMissingBrokers([]int32{*f.Broker})
+		return rp.startOrCheckBrokers([]int32{*f.Broker})
 
 	case f.Is(ReassignmentInProgress):
 		// A reassignment waits for every broker in its target.
 		down := rp.downBrokersAmong(rp.view.Assignment(partitionOf(f)).Target())
-		return rp.plansForMissingBrokers(down)
+		return rp.startOrCheckBrokers(down)
 
 	case f.Is(LeaderNotPreferred):
 		return rp.restorePreferredLeader(rp.view.Partition(partitionOf(f)))
@@ -78,11 +78,11 @@ func (rp *remedyPlanner) restorePreferredLeader(p *model.Partition) []Plan {
 // refillISR returns plans that bring back all the replicas that tp is waiting for.
 func (rp *remedyPlanner) refillISR(tp model.TopicPartition) []Plan {
 	p := rp.view.Partition(tp)
-	return rp.plansForMissingReplicas(tp, p, awaitedReplicas(p)...)
+	return rp.bringReplicasIntoISR(tp, p, awaitedReplicas(p)...)
 }
 
-// plansForMissingReplicas returns plans that bring tp's replicas on the given brokers, dead or live, into its ISR.
-func (rp *remedyPlanner) plansForMissingReplicas(tp model.TopicPartition, p *model.Partition, ids ...int32) []Plan {
+// bringReplicasIntoISR returns plans that bring tp's replicas on the given brokers, dead or live, into its ISR.
+func (rp *remedyPlanner) bringReplicasIntoISR(tp model.TopicPartition, p *model.Partition, ids ...int32) []Plan {
 	down := rp.downBrokersAmong(ids)
 	up := model.Without(ids, down)
 
@@ -99,18 +99,18 @@ func (rp *remedyPlanner) plansForMissingReplicas(tp model.TopicPartition, p *mod
 		plans = append(plans, lookForReassignments())
 	}
 	plans = append(plans, rp.examineSuspectLeader(tp, p)...)
-	plans = append(plans, rp.plansForMissingBrokers(ids)...)
+	plans = append(plans, rp.startOrCheckBrokers(ids)...)
 	if len(up) > 0 && p.IsOnline() {
 		plans = append(plans, awaitSyncUnsimulated(up...))
 	}
 	return plans
 }
 
-// plansForMissingBrokers returns a plan that starts the dead ones among the given brokers, and a plan for
+// startOrCheckBrokers returns a plan that starts the dead ones among the given brokers, and a plan for
 // each live one that checks it.
-func (rp *remedyPlanner) plansForMissingBrokers(ids []int32) (plans []Plan) {
+func (rp *remedyPlanner) startOrCheckBrokers(ids []int32) (plans []Plan) {
 	// Other dead brokers may have to start along with these, if they share an offline partition.
-	if toStart := rp.startGroup(ids); len(toStart) > 0 {
+	if toStart := rp.brokersToStartTogether(ids); len(toStart) > 0 {
 		plans = append(plans, rp.startForElections(toStart).withoutSimulation())
 	}
 

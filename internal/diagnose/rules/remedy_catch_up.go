@@ -85,8 +85,8 @@ func (rp *remedyPlanner) isCatchingUp(tp model.TopicPartition, followers ...int3
 	return progress != nil && progress.SecondsLeft != nil
 }
 
-// laggards returns the live followers of tp that are staying out of sync for no known reason.
-func (rp *remedyPlanner) laggards(tp model.TopicPartition, p *model.Partition) (ids []int32) {
+// stuckFollowers returns the live followers of tp that are staying out of sync for no known reason.
+func (rp *remedyPlanner) stuckFollowers(tp model.TopicPartition, p *model.Partition) (ids []int32) {
 	// A replica that a reassignment is adding is expected to be behind.
 	outOfSync := model.Without(rp.laggingReplicas(tp, p), p.Assignment.Adding)
 	for _, id := range outOfSync {
@@ -99,28 +99,28 @@ func (rp *remedyPlanner) laggards(tp model.TopicPartition, p *model.Partition) (
 	return ids
 }
 
-// restartLaggards returns a plan for each of tp's stuck followers that restarts it.
-func (rp *remedyPlanner) restartLaggards(tp model.TopicPartition, p *model.Partition) (plans []Plan) {
-	for _, id := range rp.laggards(tp, p) {
-		plans = append(plans, rp.restartLaggard(id))
+// restartStuckFollowers returns a plan for each of tp's stuck followers that restarts it.
+func (rp *remedyPlanner) restartStuckFollowers(tp model.TopicPartition, p *model.Partition) (plans []Plan) {
+	for _, id := range rp.stuckFollowers(tp, p) {
+		plans = append(plans, rp.restartIfNoticed(id))
 	}
 	return plans
 }
 
-// restartLaggard returns a plan that restarts a stuck follower. If the controller wouldn't notice the
+// restartIfNoticed returns a plan that restarts a stuck follower. If the controller wouldn't notice the
 // restart, the plan refers to "kstate why controller" instead.
-func (rp *remedyPlanner) restartLaggard(id int32) Plan {
+func (rp *remedyPlanner) restartIfNoticed(id int32) Plan {
 	if !rp.controllerNoticesRestarts() {
 		return referToWhy(model.Subject{Kind: model.ControllerSubject})
 	}
-	return rp.restartAfterError(id)
+	return rp.restartIfFetcherFailed(id)
 }
 
-// restartAfterError returns a plan that restarts a follower only if its replication stopped
+// restartIfFetcherFailed returns a plan that restarts a follower only if its replication stopped
 // after an error. In any other case, a restart would needlessly drop it from more ISRs. The plan
 // isn't simulated, because a restart always helps in a simulation.
 // Kafka: AbstractFetcherThread.markPartitionFailed.
-func (rp *remedyPlanner) restartAfterError(id int32) Plan {
+func (rp *remedyPlanner) restartIfFetcherFailed(id int32) Plan {
 	return rp.restart(id).
 		withTextAppended(" only if its server.log shows that replication stopped after an error " +
 			"(a restart puts a slow follower further behind)").

@@ -66,10 +66,10 @@ func (rp *remedyPlanner) usableTarget(tp model.TopicPartition, p *model.Partitio
 	return usable[:min(len(usable), len(p.Assignment.Target()))]
 }
 
-// ifBrokersDoNotExist returns a value for Plan.Else, in case some of the given brokers don't
+// alternativeForUnknownBrokers returns a value for Plan.Else, in case some of the given brokers don't
 // exist and were named in reassignments by mistake. It reassigns the affected partitions to brokers that
 // do exist. The result is nil if all the brokers are known to have run before.
-func (rp *remedyPlanner) ifBrokersDoNotExist(ids []int32) *Plan {
+func (rp *remedyPlanner) alternativeForUnknownBrokers(ids []int32) *Plan {
 	var mayNotExist []int32
 	var affected []model.TopicPartition
 	for _, id := range ids {

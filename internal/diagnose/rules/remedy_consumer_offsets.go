@@ -23,7 +23,7 @@ func (rp *remedyPlanner) committedOffsetRemedies(f *finding.Finding) []Plan {
 	group := overruns[i].Group
 
 	// The leader has lost records, so both plans first save any other replica's log that may still have them.
-	save := rp.saveLogs(rp.lastCopies()[tp])
+	save := rp.saveLogs(rp.lastCopyHolders()[tp])
 
 	consume := manualStep("let group %s consume; it will fall back to its auto.offset.reset", text.Printable(group)).
 		withCaveat("if that is latest, or if the log reaches the committed offset first, " +

@@ -48,9 +48,9 @@ func (rp *remedyPlanner) delayOf(f *finding.Finding) delayKind {
 
 // delayOfOfflinePartition returns the delay that a half-finished deletion or a failed log directory causes for tp.
 func (rp *remedyPlanner) delayOfOfflinePartition(tp model.TopicPartition) delayKind {
-	verdict, mayBeHalfDeleted := rp.suspectsDeletion(tp.Topic)
+	verdict, mayBeHalfDeleted := rp.halfDeletionToReport(tp.Topic)
 	isHalfDeleted := verdict == state.Yes
-	startMayEraseLastCopy := rp.doubtfulOutages()[tp.Topic]
+	startMayEraseLastCopy := rp.topicsAtRiskOfErasure()[tp.Topic]
 
 	switch {
 	case isHalfDeleted || startMayEraseLastCopy:
@@ -99,10 +99,10 @@ func (rp *remedyPlanner) GroupForRemedies(findings []*finding.Finding) (groups [
 // or a late task. Checking that is cheaper than calling delayOf on every finding.
 func (rp *remedyPlanner) mayHaveDelays() bool {
 	anyDirFailed := slices.ContainsFunc(rp.view.Live(), func(id int32) bool {
-		response := rp.answer(id)
+		response := rp.answerOf(id)
 		return rp.hasUnidentifiedFailedDir(id) || (response != nil && response.HasFailedDir())
 	})
-	anyHalfDeleted := len(rp.halfDeleted()) > 0 || len(rp.doubtfulOutages()) > 0
+	anyHalfDeleted := len(rp.halfDeletedTopics()) > 0 || len(rp.topicsAtRiskOfErasure()) > 0
 	anyTaskLate := len(rp.tasksWithStatus(state.Blocked, state.Overdue)) > 0
 	return anyDirFailed || anyHalfDeleted || anyTaskLate
 }

@@ -28,7 +28,7 @@ func (rp *remedyPlanner) unblockDeletion(f *finding.Finding) []Plan {
 	}
 
 	plans := rp.deleteDespiteLostBrokers(f.Topic)
-	isReassignment := func(b blocker) bool { return b.kind == movingPartition }
+	isReassignment := func(b blocker) bool { return b.kind == blockedByReassignment }
 	if slices.ContainsFunc(rp.deletionBlockers(f.Topic), isReassignment) {
 		plans = append(plans, rp.endReassignmentsBlockingDeletion(topic)...)
 	}
@@ -46,7 +46,7 @@ func (rp *remedyPlanner) deleteDespiteLostBrokers(topic string) (plans []Plan) {
 
 	// The usual plan that starts these brokers already has a case for lost disks if one of them, or one
 	// that must start with them, holds a partition's last copy.
-	usualStartCoversLostDisks := slices.ContainsFunc(rp.startGroup(dead), rp.holdsLastCopy)
+	usualStartCoversLostDisks := slices.ContainsFunc(rp.brokersToStartTogether(dead), rp.holdsLastCopy)
 	if !usualStartCoversLostDisks {
 		plans = append(plans, rp.startIfAllDisksLost(dead))
 	}
@@ -72,7 +72,7 @@ func (rp *remedyPlanner) endReassignmentsBlockingDeletion(topic *model.Topic) (p
 	if rp.predatesKafka24() {
 		return append(plans, rp.abandonMoves())
 	}
-	return append(plans, sequence(rp.eraseAllMoves(topic.Name), moveController()))
+	return append(plans, sequence(rp.eraseMovesOfTopic(topic.Name), moveController()))
 }
 
 // targetsWorthAwaiting returns the brokers that have yet to catch up for the topic's reassignments to

@@ -15,14 +15,14 @@ import (
 // Restarting a broker without a failed directory's data is dangerous if the broker is a partition's last
 // in-sync replica. It would lead with an empty log, and the other replicas would truncate all their records.
 
-// repairLogDir returns the plan for a broker with a failed log directory. It offers to replace the
+// planForFailedDir returns the plan for a broker with a failed log directory. It offers to replace the
 // directory only if no partition's last in-sync replica may be there.
-func (rp *remedyPlanner) repairLogDir(id int32) Plan {
+func (rp *remedyPlanner) planForFailedDir(id int32) Plan {
 	ifDataSaved := rp.diagnoseRepairAndRestart(id, repairDir(id, "repair")).
 		withCondition("if the directory's data can be saved", factsAbout(finding.FactDirKept, id)...)
 
 	// If the partition states couldn't be read, there is no telling whether the data can be given up.
-	if statesUnread := rp.known.Unread().CheckFacts(state.States); statesUnread != nil {
+	if statesUnread := rp.coverage.Unread().CheckFacts(state.States); statesUnread != nil {
 		return ifDataSaved.withCaveat(
 			"do not restart it without that data, which may be the last in-sync copy: " + statesUnread.Error())
 	}
@@ -108,7 +108,7 @@ func (rp *remedyPlanner) strayLogRemedies(f *finding.Finding) []Plan {
 		// A broker with no assigned replicas may be one of tp's dead brokers, restarted under a new ID.
 		hasNoReplicas := rp.view.Hosts(id) == 0
 		if hasNoReplicas && overlap(rp.downBeforeNewcomer(id), rp.view.Assignment(tp).Replicas) {
-			return rp.restoreID(id)
+			return rp.plansToRestoreID(id)
 		}
 		if !p.IsOnline() {
 			return []Plan{manualStep("keep this log until its partition has a leader again, because it may be the only copy")}

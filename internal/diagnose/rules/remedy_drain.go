@@ -29,7 +29,7 @@ func (rp *remedyPlanner) drainBeforeRepair(id int32, repair Plan) []Plan {
 	restore := planOf(action{
 		verb:        finding.ActionRun,
 		description: "once it is in sync, give leadership back with the file that the drain has saved",
-		command:     kstate("elect restore", []string{placeholder}), // the operator fills in the file
+		command:     kstate("elect restore", []string{unknownLocation}), // the operator fills in the file
 	})
 	return []Plan{sequence(drain, repair, restore), repair}
 }
@@ -60,7 +60,7 @@ func (rp *remedyPlanner) drainRestoresWrites(id int32) bool {
 // writes by themselves.
 func (rp *remedyPlanner) acceptsWritesWithoutLeader(tp model.TopicPartition, p *model.Partition) bool {
 	followers := model.Without(p.ISR(), []int32{p.Leader()})
-	up := slices.DeleteFunc(followers, func(id int32) bool { return rp.condition(id) != state.BrokerUp })
+	up := slices.DeleteFunc(followers, func(id int32) bool { return rp.brokerCondition(id) != state.BrokerUp })
 	if len(up) == 0 {
 		return false
 	}

@@ -27,7 +27,7 @@ func proposeHigherLeaderEpochs(rp *remedyPlanner, findings []*finding.Finding) (
 	var stuckPartitions []model.TopicPartition
 	for _, f := range findings {
 		tp := partitionOf(f)
-		hasUnexplainedLag := len(rp.laggards(tp, rp.view.Partition(tp))) > 0
+		hasUnexplainedLag := len(rp.stuckFollowers(tp, rp.view.Partition(tp))) > 0
 		if hasUnexplainedLag && rp.mayHaveLowEpoch(tp) {
 			stuckFindings = append(stuckFindings, f)
 			stuckPartitions = append(stuckPartitions, tp)

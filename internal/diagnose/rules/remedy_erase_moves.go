@@ -24,7 +24,7 @@ func (rp *remedyPlanner) abandonMoves() Plan {
 func (rp *remedyPlanner) eraseMove(tp model.TopicPartition) Plan {
 	isOnlyMoveInTopic := rp.view.Topic(tp.Topic).Reassigning == 1
 	if isOnlyMoveInTopic {
-		return rp.eraseAllMoves(tp.Topic)
+		return rp.eraseMovesOfTopic(tp.Topic)
 	}
 
 	description := fmt.Sprintf("remove adding_replicas and removing_replicas for partition %d from %s",
@@ -32,8 +32,8 @@ func (rp *remedyPlanner) eraseMove(tp model.TopicPartition) Plan {
 	return rp.eraseChosenMoves(description, tp.Topic, func(partition int32) bool { return partition == tp.Partition })
 }
 
-// eraseAllMoves is like eraseMove, but for all of topic's partitions.
-func (rp *remedyPlanner) eraseAllMoves(topic string) Plan {
+// eraseMovesOfTopic is like eraseMove, but for all of topic's partitions.
+func (rp *remedyPlanner) eraseMovesOfTopic(topic string) Plan {
 	description := "remove adding_replicas and removing_replicas from " + znode.TopicPath(topic)
 	return rp.eraseChosenMoves(description, topic, func(int32) bool { return true })
 }

@@ -43,8 +43,8 @@ func (rp *remedyPlanner) finishDrain() Plan {
 	}).withoutSimulation()
 }
 
-// finishIfDraining returns a plan that completes a presumed drain of the given brokers, under the
+// finishPresumedDrain returns a plan that completes a presumed drain of the given brokers, under the
 // condition that the operator really is draining them.
-func (rp *remedyPlanner) finishIfDraining(brokers []int32) Plan {
+func (rp *remedyPlanner) finishPresumedDrain(brokers []int32) Plan {
 	return rp.finishDrain().withCondition("if you are draining " + model.NameBrokers(brokers))
 }

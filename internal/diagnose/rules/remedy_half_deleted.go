@@ -14,9 +14,9 @@ import (
 //
 // The safe fix is to cancel the deletion, which removes the emptied replicas from the ISRs, and only then
 // to start the brokers. A topic is possibly half-deleted in three cases:
-//   - It certainly is, so needsCancelling holds for it.
-//   - It looks like an ordinary outage, but shows traces of a removed marker (see doubtfulOutages). Then
-//     needsCancelling holds too, because cancelling loses nothing if there was no deletion.
+//   - It certainly is, so mustCancelBeforeStart holds for it.
+//   - It looks like an ordinary outage, but shows traces of a removed marker (see topicsAtRiskOfErasure). Then
+//     mustCancelBeforeStart holds too, because cancelling loses nothing if there was no deletion.
 //   - The znodes only suggest it. Then the brokers' logs have to be checked first.
 
 // cancelHalfDeletions returns a plan that saves the logs of half-deleted topics that remain on dead
@@ -25,15 +25,15 @@ func (rp *remedyPlanner) cancelHalfDeletions() Plan {
 	var topics []string
 	var dead []int32
 	for _, topic := range rp.possiblyHalfDeletedTopics() {
-		if rp.needsCancelling(topic) {
+		if rp.mustCancelBeforeStart(topic) {
 			topics = append(topics, topic)
 			dead = append(dead, rp.deadBrokersHosting(topic)...)
 		}
 	}
-	toStart := rp.startGroup(dead) // includes any other dead brokers that must start with them
+	toStart := rp.brokersToStartTogether(dead) // includes any other dead brokers that must start with them
 
 	// The usual plan for dead brokers postpones the starts that aren't safe yet. Like any plan that
-	// starts such brokers, it is given the cancellation as a precaution; see WithFirstAid.
+	// starts such brokers, it is given the cancellation as a precaution; see WithRealClusterSteps.
 	if rp.mustPostponeSomeStarts(toStart) {
 		return rp.startSafely(toStart)
 	}
@@ -73,7 +73,7 @@ func (rp *remedyPlanner) proposeCheckingLogs(findings []*finding.Finding) []Prop
 
 // possiblyHalfDeletedTopics returns the sorted topics that are or may be half-deleted.
 func (rp *remedyPlanner) possiblyHalfDeletedTopics() []string {
-	topics := slices.Concat(sortedKeys(rp.halfDeleted()), sortedKeys(rp.doubtfulOutages()))
+	topics := slices.Concat(sortedKeys(rp.halfDeletedTopics()), sortedKeys(rp.topicsAtRiskOfErasure()))
 	slices.Sort(topics)
 	return slices.Compact(topics)
 }

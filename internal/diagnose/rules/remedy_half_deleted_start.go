@@ -32,8 +32,8 @@ func (rp *remedyPlanner) mustQueryBeforeStarting(dead []int32) bool {
 // showsSignsOfDeletion reports whether there is more reason to think topic half-deleted than that the
 // controller has yet to elect its leaders.
 func (rp *remedyPlanner) showsSignsOfDeletion(topic string) bool {
-	_, suspected := rp.suspectsDeletion(topic)
-	return suspected || rp.doubtfulOutages()[topic]
+	_, suspected := rp.halfDeletionToReport(topic)
+	return suspected || rp.topicsAtRiskOfErasure()[topic]
 }
 
 // brokersToStartLast returns those of the given dead brokers that should start after the rest, because the
@@ -64,7 +64,7 @@ func (rp *remedyPlanner) brokersToStartLast(dead []int32) []int32 {
 // cancellationEmptiesISR reports whether tp's deletion must be cancelled before its brokers start, and
 // cancelling will empty its ISR. That happens if several replicas may still have the records.
 func (rp *remedyPlanner) cancellationEmptiesISR(tp model.TopicPartition) bool {
-	return rp.needsCancelling(tp.Topic) && rp.cancellationOf(tp).NeedsElection()
+	return rp.mustCancelBeforeStart(tp.Topic) && rp.cancellationOf(tp).NeedsElection()
 }
 
 // queryBeforeStarting returns a step that postpones the start of the given brokers until an audit has

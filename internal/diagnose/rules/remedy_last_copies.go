@@ -12,10 +12,10 @@ import (
 // records, that may destroy their last copy, so the plans in this file save such logs first.
 // Kafka: AbstractFetcherThread.truncateToEpochEndOffsets.
 
-// salvageLostRecords returns the plan for a partition whose leader has lost records. It saves the logs
+// saveOrResendLostRecords returns the plan for a partition whose leader has lost records. It saves the logs
 // of replicas that may still have the records, or else advises resending them.
-func (rp *remedyPlanner) salvageLostRecords(f *finding.Finding) Plan {
-	if holders := rp.lastCopies()[partitionOf(f)]; holders != nil {
+func (rp *remedyPlanner) saveOrResendLostRecords(f *finding.Finding) Plan {
+	if holders := rp.lastCopyHolders()[partitionOf(f)]; holders != nil {
 		return rp.saveLogs(holders)
 	}
 	return inspectionStep("find out which records the producers need to resend, because Kafka can't recover them")
@@ -66,7 +66,7 @@ func (rp *remedyPlanner) saveLogs(ids []int32) Plan {
 // lastCopiesOn returns the partitions whose lost records may still be on the given brokers, and
 // those of the brokers that may have any. Both lists are sorted.
 func (rp *remedyPlanner) lastCopiesOn(ids []int32) (partitions []model.TopicPartition, brokers []int32) {
-	for tp, holders := range rp.lastCopies() {
+	for tp, holders := range rp.lastCopyHolders() {
 		if overlap(holders, ids) {
 			partitions = append(partitions, tp)
 		}

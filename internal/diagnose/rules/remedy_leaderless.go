@@ -28,9 +28,9 @@ func (p leaderlessPartition) needsUncleanElection() bool {
 	return len(p.deadInSync) == 0 && !p.awaitsElection && len(p.replicas) > 1
 }
 
-// findLeaderless returns the offline partitions that have a state znode and aren't being deleted.
+// findLeaderlessPartitions returns the offline partitions that have a state znode and aren't being deleted.
 // Call it through rp.leaderlessPartitions, which caches the result.
-func (rp *remedyPlanner) findLeaderless() []leaderlessPartition {
+func (rp *remedyPlanner) findLeaderlessPartitions() []leaderlessPartition {
 	list := make([]leaderlessPartition, 0, rp.view.OfflinePartitionCount)
 	dead := rp.downBrokers()
 	for t := range rp.view.Topics() {

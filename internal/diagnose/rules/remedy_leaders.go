@@ -26,7 +26,7 @@ func (rp *remedyPlanner) evenOutLeaders(*finding.Finding) []Plan {
 	switch {
 	case seemPartlyDrained != nil:
 		// A simulation would reject this plan, because a finished drain leaves the leadership uneven.
-		finish := rp.finishIfDraining(seemPartlyDrained).withoutSimulation()
+		finish := rp.finishPresumedDrain(seemPartlyDrained).withoutSimulation()
 		return []Plan{finish, balance}
 
 	case seemDrained != nil:

@@ -55,7 +55,7 @@ func (rp *remedyPlanner) addReplicas(topic string, factor int) Plan {
 	}
 
 	var request finding.Change
-	if rp.mayPredate24() {
+	if rp.mustAvoidKafka24Features() {
 		// Before Kafka 2.4, a reassignment can be requested only through a znode.
 		data := znode.EncodeReassignPartitions(placed.Moves)
 		request = znodeWriteChange(znodeCreated, znode.ReassignPartitionsPath, data)

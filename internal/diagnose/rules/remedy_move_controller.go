@@ -62,7 +62,7 @@ func (rp *remedyPlanner) controllerMoveWontHelp(findings []*finding.Finding) boo
 
 // controllerKeepsChanging reports whether one controller after another resigns, or leaves the same work undone.
 func (rp *remedyPlanner) controllerKeepsChanging() bool {
-	return rp.controllerProblem() == ControllerNotAnswering
+	return rp.controllerProblem() == ControllerKeepsChanging
 }
 
 // controllerHasStoppedWorking reports whether any of the controller's tasks is stuck or neglected.

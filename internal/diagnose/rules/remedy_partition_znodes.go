@@ -73,14 +73,14 @@ func (rp *remedyPlanner) createState(tp model.TopicPartition, _ *model.Partition
 // proposeRaisingEpoch proposes the plan of raiseEpoch, whatever the findings. The plan is safe by
 // construction, so it is offered even if no simulation confirms that it helps.
 func proposeRaisingEpoch(rp *remedyPlanner, _ []*finding.Finding) []Proposal {
-	return []Proposal{{Plan: rp.raiseEpoch(), Proven: true}}
+	return []Proposal{{Plan: rp.raiseEpoch(), OfferIfUnconfirmed: true}}
 }
 
 // controllerEpochMargin is how far raiseEpoch goes beyond the highest known epoch. Brokers may
 // remember a higher epoch than any znode shows, because an election needn't write a state znode.
 // No cluster has this many such elections in a row.
 //
-// The margin must stay below electionsSinceBackup, because partitionsRolledForward takes a jump of that size
+// The margin must stay below electionsSinceBackup, because partitionsWithRepairedZnodes takes a jump of that size
 // for the repair of a ZooKeeper rollback.
 const controllerEpochMargin = electionsSinceBackup / 2
 

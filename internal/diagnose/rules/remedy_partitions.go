@@ -54,11 +54,11 @@ func (rp *remedyPlanner) promptCleanElection(tp model.TopicPartition) []Plan {
 	// One topic's invalid config can make the controller's elections fail for other topics too.
 	if misconfigured, configErr := rp.electionFailure(); configErr != nil {
 		fixConfig := sequence(rp.repairUnparsableConfigs(misconfigured.Topic), moveController())
-		if rp.mayPredate24() { // an unclean election can't be requested
+		if rp.mustAvoidKafka24Features() { // an unclean election can't be requested
 			return []Plan{fixConfig}
 		}
 		// With an in-sync replica up, the requested election is unclean in name only.
-		return []Plan{rp.requestUnclean([]model.TopicPartition{tp}, partitionOptions(tp)), fixConfig}
+		return []Plan{rp.electUncleanByRequest([]model.TopicPartition{tp}, partitionOptions(tp)), fixConfig}
 	}
 
 	return rp.restartAnyBroker("so that the controller elects leaders")

@@ -39,7 +39,7 @@ func groupWideProposals(plans []Plan) (proposals []Proposal) {
 
 // proposeEvenIfUntested proposes a plan that is safe by construction, so that it needs no simulation to confirm it.
 func proposeEvenIfUntested(plan Plan) []Proposal {
-	return []Proposal{{Plan: plan, Proven: true}}
+	return []Proposal{{Plan: plan, OfferIfUnconfirmed: true}}
 }
 
 // diagnoseOverdueDeletion returns the plans for an overdue deletion whose cause is unclear. The first
@@ -61,7 +61,7 @@ func (rp *remedyPlanner) diagnoseOverdueDeletion() []Plan {
 // in-sync replica of its partition may be on a failed log directory.
 func (rp *remedyPlanner) repairInSyncLogDir(f *finding.Finding) []Plan {
 	broker := rp.isrMaybeOnFailedDirs(partitionOf(f))[0]
-	return []Plan{rp.repairLogDir(broker)}
+	return []Plan{rp.planForFailedDir(broker)}
 }
 
 // reachDeletingBroker returns the plans for a finding with delayBlockedByBroker, which means that at least

@@ -40,11 +40,11 @@ func (rp *remedyPlanner) withQueuedDeletionPrecautions(p Plan) Plan {
 // The evidence justifies a cancellation for those in toCancel, and only a warning for the others.
 func (rp *remedyPlanner) deletionsResumedBy(p Plan) (toCancel, toWarnAbout []string) {
 	started := p.Brokers(finding.ActionStart, finding.ActionStartEmpty)
-	for _, topic := range model.SortedUnion(rp.queuedWithoutRequest(), rp.possiblyHalfDeletedTopics()) {
+	for _, topic := range model.SortedUnion(rp.deletionsWithoutRequest(), rp.possiblyHalfDeletedTopics()) {
 		if !overlap(started, rp.deadBrokersHosting(topic)) {
 			continue
 		}
-		if rp.needsCancelling(topic) {
+		if rp.mustCancelBeforeStart(topic) {
 			toCancel = append(toCancel, topic)
 		} else if !rp.replacesController(p) { // a new controller wouldn't know of the deletion
 			toWarnAbout = append(toWarnAbout, topic)
@@ -57,7 +57,7 @@ func (rp *remedyPlanner) deletionsResumedBy(p Plan) (toCancel, toWarnAbout []str
 func (rp *remedyPlanner) withDeletionsCancelledFirst(p Plan, topics []string) Plan {
 	// Once a broker has started, the next audit may find no sign of the deletions that are only
 	// suspected. So this plan has to cancel those too.
-	suspected := sortedKeys(rp.doubtfulOutages())
+	suspected := sortedKeys(rp.topicsAtRiskOfErasure())
 	topics = model.SortedUnion(topics, suspected)
 	p = rp.cancelToKeepLogs(topics, p)
 
@@ -71,7 +71,7 @@ func (rp *remedyPlanner) queuedDeletionWarning(topics []string) string {
 	warning := fmt.Sprintf("the controller will still delete %s unless you cancel the deletion first",
 		text.FirstOf(topics, ShortListLen, ", "))
 
-	for _, queued := range rp.queuedWithoutRequest() {
+	for _, queued := range rp.deletionsWithoutRequest() {
 		if slices.Contains(topics, queued) {
 			return warning
 		}

@@ -54,7 +54,7 @@ func (rp *remedyPlanner) balanceInsteadOfElecting() []Proposal {
 
 	// Only one of the proposals is shown, so the first must mention the other. It reads "if you are
 	// draining broker 1, ...", to which the caveat's "if not" refers.
-	finish := rp.finishIfDraining(draining).withCaveat("if not, run kstate elect balance instead")
+	finish := rp.finishPresumedDrain(draining).withCaveat("if not, run kstate elect balance instead")
 	return []Proposal{{Plan: finish}, {Plan: balance}}
 }
 

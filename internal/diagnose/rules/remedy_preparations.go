@@ -10,8 +10,8 @@ func QueryFirst(p Plan) Plan {
 	return sequence(query, p)
 }
 
-// WithFirstAid returns p as the operator should carry it out on the real cluster.
-func (rp *remedyPlanner) WithFirstAid(p Plan) Plan {
+// WithRealClusterSteps returns p as the operator should carry it out on the real cluster.
+func (rp *remedyPlanner) WithRealClusterSteps(p Plan) Plan {
 	// Reading log files changes nothing and identifies the cause, so it stays ahead of the preparations.
 	logReading, repair := rp.withQueuedDeletionPrecautions(p).splitAfterLogReading()
 
@@ -23,10 +23,10 @@ func (rp *remedyPlanner) WithFirstAid(p Plan) Plan {
 // changes that it makes. Each part is an empty Plan unless p needs it.
 func (rp *remedyPlanner) preparationsFor(p Plan) Plan {
 	return sequence(
-		rp.checkNoneIsRunning(p),         // the brokers to start may merely have lost ZooKeeper
-		rp.abandonPendingRequestFirst(p), // kstate's own controller may be paused before a request
-		rp.saveLogsBefore(p),             // p may cause logs to be truncated
-		rp.endOldProcesses(p),            // the brokers to start may still have a hung process
-		rp.reclaimForeignBrokers(p),      // the brokers to start may have joined another cluster
+		rp.checkNoneIsRunning(p),    // the brokers to start may merely have lost ZooKeeper
+		rp.abandonRequestBefore(p),  // kstate's own controller may be paused before a request
+		rp.saveLogsBefore(p),        // p may cause logs to be truncated
+		rp.endOldProcesses(p),       // the brokers to start may still have a hung process
+		rp.reclaimForeignBrokers(p), // the brokers to start may have joined another cluster
 	)
 }

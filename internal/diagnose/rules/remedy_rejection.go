@@ -24,7 +24,7 @@ func (rp *remedyPlanner) CheckPlan(p Plan) error {
 	endsController := rp.EndsController(p)
 
 	// The controller's simulated copy would carry out p, but a real one that hangs won't.
-	response := rp.answer(controller.ID)
+	response := rp.answerOf(controller.ID)
 	controllerHangs := response != nil && response.Contact == state.Silent
 	if controllerHangs && !endsController {
 		return errors.New("the controller does not answer, unlike its copy")

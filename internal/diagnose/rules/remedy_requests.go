@@ -37,19 +37,19 @@ func (rp *remedyPlanner) reassignsRecreatedTopic() bool {
 	})
 }
 
-// endElection returns the plan for a pending preferred election. It deletes the request if the
+// withdrawOrAwaitElection returns the plan for a pending preferred election. It deletes the request if the
 // next controller would fail on it, and otherwise waits.
-func (rp *remedyPlanner) endElection(f *finding.Finding) []Plan {
-	if _, willFail := rp.neverLedInElection(); willFail {
+func (rp *remedyPlanner) withdrawOrAwaitElection(f *finding.Finding) []Plan {
+	if _, willFail := rp.partitionThatBreaksElection(); willFail {
 		return rp.withdrawRequest(f)
 	}
 	return []Plan{waitStep("wait until the controller has finished and deleted the znode")}
 }
 
-// neverLedInElection returns a partition that makes the pending preferred election fail, and reports
+// partitionThatBreaksElection returns a partition that makes the pending preferred election fail, and reports
 // whether there is one. That is a requested partition that has never had a leader. It also prevents a
 // new controller from starting.
-func (rp *remedyPlanner) neverLedInElection() (model.TopicPartition, bool) {
+func (rp *remedyPlanner) partitionThatBreaksElection() (model.TopicPartition, bool) {
 	requested, _, _ := rp.readElectionRequest()
 	for _, tp := range requested {
 		p := rp.view.Partition(tp)

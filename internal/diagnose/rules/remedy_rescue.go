@@ -21,9 +21,9 @@ import (
 //  3. Cancel the deletion.
 //  4. Start the brokers again.
 
-// withRescue replaces the proposals that would destroy surviving logs with the rescue. It also replaces
+// replaceProposalsWithRescue replaces the proposals that would destroy surviving logs with the rescue. It also replaces
 // those for any finding about a holder, whatever is wrong with it.
-func (rp *remedyPlanner) withRescue(proposals []Proposal) []Proposal {
+func (rp *remedyPlanner) replaceProposalsWithRescue(proposals []Proposal) []Proposal {
 	logs := rp.logsToRescue()
 	if logs.isEmpty() {
 		return proposals
@@ -36,14 +36,14 @@ func (rp *remedyPlanner) withRescue(proposals []Proposal) []Proposal {
 		if isAboutHolder {
 			proposals[i].Plan = rp.rescuePlan(logs)
 		} else {
-			proposals[i].Plan = rp.orRescue(proposal.Plan)
+			proposals[i].Plan = rp.rescueIfDestructive(proposal.Plan)
 		}
 	}
 	return proposals
 }
 
-// orRescue returns the rescue if p would destroy surviving logs, and p otherwise.
-func (rp *remedyPlanner) orRescue(p Plan) Plan {
+// rescueIfDestructive returns the rescue if p would destroy surviving logs, and p otherwise.
+func (rp *remedyPlanner) rescueIfDestructive(p Plan) Plan {
 	logs := rp.logsToRescue()
 	if logs.isEmpty() || p.isRescue || !rp.destroysSurvivingLogs(p, logs) {
 		return p
@@ -59,9 +59,9 @@ func (rp *remedyPlanner) destroysSurvivingLogs(p Plan, logs survivingLogs) bool 
 	return overlap(workedOn, logs.toStart) || rp.replacesController(p) || p.Has(CancelDeletion)
 }
 
-// Rescue returns the rescue of the given topics, with the usual precautions added. It returns false if
+// RescueRemedy returns the rescue of the given topics, with the usual precautions added. It returns false if
 // they have no holders, so that no rescue is needed to cancel their deletion.
-func (c *Checker) Rescue(topics []string) (remedy finding.Remedy, needed bool) {
+func (c *Checker) RescueRemedy(topics []string) (remedy finding.Remedy, needed bool) {
 	logs := c.survivingLogsOf(topics)
 	if logs.isEmpty() {
 		return finding.Remedy{}, false

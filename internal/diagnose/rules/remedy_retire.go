@@ -85,7 +85,7 @@ func (rp *remedyPlanner) brokersToRetire() []int32 {
 
 	// The plan also needs facts that an unreadable znode may hide.
 	const neededFacts = state.LiveBrokers | state.States | state.Deletions
-	if missing := rp.known.Unread().CheckFacts(neededFacts); missing != nil {
+	if missing := rp.coverage.Unread().CheckFacts(neededFacts); missing != nil {
 		return nil
 	}
 
@@ -101,7 +101,7 @@ func (rp *remedyPlanner) brokersToRetire() []int32 {
 		return nil
 	}
 
-	// Brokers that may never have run have their own remedy, ifBrokersDoNotExist.
+	// Brokers that may never have run have their own remedy, alternativeForUnknownBrokers.
 	if !slices.ContainsFunc(dead, rp.isKnownToHaveRun) {
 		return nil
 	}

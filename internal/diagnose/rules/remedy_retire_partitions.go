@@ -15,7 +15,7 @@ import (
 //   - If it has no other replica, or its topic is being deleted, no reassignment can move it. Its
 //     assignment is edited in ZooKeeper instead.
 type retirement struct {
-	gone []int32 // the brokers to remove
+	deadBrokers []int32 // the brokers to remove
 
 	// The repairs. No partition is in both lists.
 	toEdit             []model.TopicPartition
@@ -30,7 +30,7 @@ type retirement struct {
 
 // retirementOf groups the partitions that have a replica on any of the given brokers.
 func (rp *remedyPlanner) retirementOf(dead []int32) *retirement {
-	r := &retirement{gone: dead}
+	r := &retirement{deadBrokers: dead}
 	brokersLeft := rp.countBrokersFitToLead()
 
 	for t := range rp.view.Topics() {
@@ -62,7 +62,7 @@ func (r *retirement) add(tp model.TopicPartition, p *model.Partition, needsUncle
 		r.fewerReplicas = append(r.fewerReplicas, tp)
 	}
 
-	if isOnlyOn(p, r.gone) {
+	if isOnlyOn(p, r.deadBrokers) {
 		r.toEdit = append(r.toEdit, tp)
 
 		// A partition that has never had a leader has no records to lose.

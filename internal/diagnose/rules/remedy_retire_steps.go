@@ -85,12 +85,12 @@ func (rp *remedyPlanner) reassignRetiredReplicas(r *retirement) Plan {
 
 	// Before Kafka 2.4, an abandoned reassignment leaves its partitions with surplus replicas. Those
 	// on the dead brokers can be dropped instead of replaced.
-	withSurplus := rp.partitionsWithSurplusOn(r.gone, r.toReassign)
+	withSurplus := rp.partitionsWithSurplusReplicas(r.deadBrokers, r.toReassign)
 	othersRemain := len(withSurplus) < len(r.toReassign) // withSurplus is a subset
 
 	steps := []Plan{rp.unblockRetirement(r, withSurplus)}
 	if len(withSurplus) > 0 {
-		steps = append(steps, rp.dropSurplus(r.gone, withSurplus))
+		steps = append(steps, rp.dropSurplus(r.deadBrokers, withSurplus))
 	}
 	if othersRemain {
 		steps = append(steps, rp.replaceRetiredReplicas(r))
@@ -115,7 +115,7 @@ func (rp *remedyPlanner) unblockRetirement(r *retirement, withSurplus []model.To
 
 // replaceRetiredReplicas returns a step that runs "kstate reassign --replace-broker" for the dead brokers.
 func (rp *remedyPlanner) replaceRetiredReplicas(r *retirement) Plan {
-	args := option("--replace-broker", model.JoinIDs(r.gone))
+	args := option("--replace-broker", model.JoinIDs(r.deadBrokers))
 	if len(r.fewerReplicas) > 0 {
 		args = append(args, "--allow-fewer-replicas")
 	}
@@ -127,7 +127,7 @@ func (rp *remedyPlanner) replaceRetiredReplicas(r *retirement) Plan {
 	}
 
 	// A partition that will have fewer replicas needs no new one, so only the others copy data.
-	description := text.Pluralf(len(r.gone), "reassign its replicas", "reassign their replicas")
+	description := text.Pluralf(len(r.deadBrokers), "reassign its replicas", "reassign their replicas")
 	if len(r.toReassign) > len(r.fewerReplicas) {
 		description += ", which copies data"
 	}

@@ -22,7 +22,7 @@ func TestRetirementWarningNamesEveryLoss(t *testing.T) {
 	partition := func(leadership *model.LeaderIsrAndControllerEpoch, replicas ...int32) *model.Partition {
 		return &model.Partition{Assignment: &model.ReplicaAssignment{Replicas: replicas}, Leadership: leadership}
 	}
-	r := &retirement{gone: []int32{retired}}
+	r := &retirement{deadBrokers: []int32{retired}}
 
 	// A partition that never had a leader has no records to lose.
 	r.add(model.TP("empty", 0), partition(nil, retired), false, brokersLeft)

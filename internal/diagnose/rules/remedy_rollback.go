@@ -47,9 +47,9 @@ func (rp *remedyPlanner) startRollForward(*finding.Finding) Plan {
 // reportsNewerThanZnodes returns the brokers' metadata for each partition whose restored znodes have
 // yet to be repaired.
 func (rp *remedyPlanner) reportsNewerThanZnodes() []state.ReportedPartition {
-	outdated := slices.Clone(rp.rolledBack())
+	outdated := slices.Clone(rp.rolledBackPartitions())
 
-	// rolledBack goes mainly by the leader epoch, which an ISR change doesn't raise. So add the
+	// rolledBackPartitions goes mainly by the leader epoch, which an ISR change doesn't raise. So add the
 	// partitions on which all brokers disagree with ZooKeeper although the epochs match.
 	for _, reported := range rp.znodes.Disputes() {
 		if reported.Missing {
@@ -68,7 +68,7 @@ func (rp *remedyPlanner) reportsNewerThanZnodes() []state.ReportedPartition {
 // plan restarts them. Brokers before version 2.4 compare only the leader epoch and usually need no
 // restart. Kafka: Partition.makeLeader.
 func (rp *remedyPlanner) finishRollForward() Plan {
-	hasMissingTopics := len(rp.missingTopics()) > 0 // topics that exist only on the brokers
+	hasMissingTopics := len(rp.topicsOnlyOnBrokers()) > 0 // topics that exist only on the brokers
 	if rp.predatesKafka24() && !hasMissingTopics {
 		return sequence(moveController(), auditAgain()).withoutSimulation()
 	}
@@ -81,7 +81,7 @@ func (rp *remedyPlanner) finishRollForward() Plan {
 		withTextAppended(" without waiting for them to be in sync, so that they accept the restored znodes")
 	plan := sequence(recreateTopics, moveController(), restartAll).withoutSimulation()
 
-	if repaired := rp.partitionsRolledForward(); repaired != nil {
+	if repaired := rp.partitionsWithRepairedZnodes(); repaired != nil {
 		plan = plan.withSideEffect(finding.HarmsWrites,
 			"unavailable until their brokers have restarted: "+NamePartitions(repaired))
 	}
@@ -92,9 +92,9 @@ func (rp *remedyPlanner) finishRollForward() Plan {
 	return plan
 }
 
-// partitionsRolledForward returns the partitions whose state znodes the first stage has repaired, but
+// partitionsWithRepairedZnodes returns the partitions whose state znodes the first stage has repaired, but
 // which the brokers may still ignore.
-func (rp *remedyPlanner) partitionsRolledForward() (partitions []model.TopicPartition) {
+func (rp *remedyPlanner) partitionsWithRepairedZnodes() (partitions []model.TopicPartition) {
 	for _, reported := range rp.znodes.Disputes() {
 		if rp.hasRepairedStateZnode(&reported) {
 			partitions = append(partitions, reported.TopicPartition())

@@ -101,7 +101,7 @@ func (rp *remedyPlanner) fenceController() Plan {
 // createMissingTopics returns a plan that recreates the znodes of topics that exist only on the
 // brokers. The controller must be fenced first, or it will initialize the partitions as new.
 func (rp *remedyPlanner) createMissingTopics() Plan {
-	topics := rp.missingTopics()
+	topics := rp.topicsOnlyOnBrokers()
 	if len(topics) == 0 {
 		return Plan{}
 	}

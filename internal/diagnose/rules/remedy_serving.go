@@ -56,7 +56,7 @@ func (rp *remedyPlanner) leaderRefusalRemedies(f *finding.Finding) []Plan {
 	reason, _ := rp.whyRefused(id, rp.refusalOf(f))
 	switch reason {
 	case notNotifiedOfElection:
-		return rp.missedUpdatesRemedies(id)
+		return rp.remediesForStaleBroker(id)
 	case outdatedISR:
 		return []Plan{moveController().withoutSimulation()}
 	case stillStarting:
@@ -65,7 +65,7 @@ func (rp *remedyPlanner) leaderRefusalRemedies(f *finding.Finding) []Plan {
 		return []Plan{waitForBusyBrokers()}
 	case logNotServed: // the broker has a log for the partition, but doesn't serve it
 		log, _ := rp.answers().Log(id, tp)
-		return rp.removeOldLog(id, tp, log)
+		return rp.plansForUnservedLog(id, tp, log)
 	case failedLogDir:
 		return []Plan{referToBroker(id)} // refers to "kstate why broker"
 	case higherLeaderEpoch:
@@ -78,7 +78,7 @@ func (rp *remedyPlanner) leaderRefusalRemedies(f *finding.Finding) []Plan {
 // refusalOf returns the error that f's broker gave for f's partition. There must be one.
 func (rp *remedyPlanner) refusalOf(f *finding.Finding) *state.Refusal {
 	tp := partitionOf(f)
-	refusals := rp.answer(*f.Broker).Refusals
+	refusals := rp.answerOf(*f.Broker).Refusals
 	i := slices.IndexFunc(refusals, func(r state.Refusal) bool { return r.TopicPartition() == tp })
 	return &refusals[i]
 }

@@ -21,7 +21,7 @@ import (
 // repairFatalConfigs returns a plan for topic configs that would keep a broker from starting. It
 // corrects them, or deletes the config znode if the topic exists neither in ZooKeeper nor on the brokers.
 func (rp *remedyPlanner) repairFatalConfigs(f *finding.Finding) Plan {
-	topicExists := rp.lookupZnode(znode.TopicPath(f.Topic)).Exists || slices.Contains(rp.missingTopics(), f.Topic)
+	topicExists := rp.lookupZnode(znode.TopicPath(f.Topic)).Exists || slices.Contains(rp.topicsOnlyOnBrokers(), f.Topic)
 	if !topicExists {
 		return rp.deleteZnodes(f.Path)
 	}
@@ -96,7 +96,7 @@ func (rp *remedyPlanner) correctSettings(topic string, invalidKeys []string) Pla
 		description = fmt.Sprintf("%s, and set %s=false there", description, model.UncleanSetting)
 	}
 	return rp.writeZnodeTemplate(description, path, rp.configTemplateOf(correction), data).withCaveat(
-		fmt.Sprintf("replace %s with the intended value, in single quotes", blankValue),
+		fmt.Sprintf("replace %s with the intended value, in single quotes", valuePlaceholder),
 		"do not remove a setting, or brokers will use their default on the next start and may delete or reject records",
 	)
 }
@@ -134,7 +134,7 @@ func (rp *remedyPlanner) configTemplateOf(correction configCorrection) string {
 
 	for _, key := range correction.blankKeys {
 		empty := fmt.Sprintf(`"%s":""`, key)
-		marked := fmt.Sprintf(`"%s":"%s"`, key, gap)
+		marked := fmt.Sprintf(`"%s":"%s"`, key, embeddedPlaceholder)
 		template = strings.Replace(template, empty, marked, 1)
 	}
 	return template

@@ -9,8 +9,8 @@ import (
 //
 // Plans that deal with a rejected controller epoch skip the simulation, whose brokers remember no epoch.
 
-// missedUpdatesRemedies returns the plans for a broker that is missing the controller's updates.
-func (rp *remedyPlanner) missedUpdatesRemedies(id int32) (plans []Plan) {
+// remediesForStaleBroker returns the plans for a broker that is missing the controller's updates.
+func (rp *remedyPlanner) remediesForStaleBroker(id int32) (plans []Plan) {
 	if rp.sendsTooNewProtocol(rp.controllerStatus().ID, id) {
 		return rp.matchProtocols(id)
 	}
@@ -36,12 +36,12 @@ func (rp *remedyPlanner) missedUpdatesRemedies(id int32) (plans []Plan) {
 
 // controllerMissedRestartOf reports whether the controller is idle although it has yet to handle the broker's restart.
 func (rp *remedyPlanner) controllerMissedRestartOf(id int32) bool {
-	return rp.missedRestartRootCause(id) != ""
+	return rp.missedRestartCauseID(id) != ""
 }
 
 // noBrokerHearsController reports whether none of the responding brokers seems to have heard from the controller.
 func (rp *remedyPlanner) noBrokerHearsController() bool {
-	return len(rp.brokersIfNoneHearsController()) > 0
+	return len(rp.brokersControllerFailsToReach()) > 0
 }
 
 // reconnectStaleBroker returns the plans for a broker that the controller may be unable to reach.

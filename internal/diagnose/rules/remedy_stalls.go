@@ -63,7 +63,7 @@ func (rp *remedyPlanner) slowFollowerRemedies(stall *replicationStall) []Plan {
 // still fetches others from the same leader, which rules out a connection problem.
 func (rp *remedyPlanner) stalledLogRemedies(stall *replicationStall) (plans []Plan) {
 	follower := stall.followers[0]
-	restart := rp.restartAfterError(follower)
+	restart := rp.restartIfFetcherFailed(follower)
 
 	// If all of a partition's followers are stalled, the leader's log is the more likely cause.
 	if plansForLeader := rp.examineSuspectLeaderLog(stall); len(plansForLeader) > 0 {
@@ -109,7 +109,7 @@ func (rp *remedyPlanner) stalledFetcherRemedies(stall *replicationStall) []Plan 
 	}
 
 	plans = append(plans, rp.electOtherLeaders(stall)...)
-	plans = append(plans, rp.restartAfterError(stall.followers[0]))
+	plans = append(plans, rp.restartIfFetcherFailed(stall.followers[0]))
 
 	// If the leader is at fault, the followers may have the only intact logs.
 	if !rp.isLeaderLikelyAtFault(stall.leader) {

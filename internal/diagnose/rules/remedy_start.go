@@ -9,7 +9,7 @@ import (
 
 // This file has the Proposers that start dead brokers. They choose which brokers to start, and
 // remedyPlanner.startSafely builds the plan that starts them without losing records. Brokers that can be
-// started safely only by a single plan form a group; see remedyPlanner.startGroup.
+// started safely only by a single plan form a group; see remedyPlanner.brokersToStartTogether.
 
 // startBrokers is a Proposer that starts the dead brokers.
 func startBrokers(rp *remedyPlanner, _ []*finding.Finding) []Proposal { return rp.startProposals() }
@@ -18,8 +18,8 @@ func startBrokers(rp *remedyPlanner, _ []*finding.Finding) []Proposal { return r
 // reasons, so that each group of them gets a plan of its own.
 const maxBrokersForSeparateStarts = ShortListLen
 
-// proposeStarts computes the proposals of startBrokers. startProposals caches the result.
-func (rp *remedyPlanner) proposeStarts() (proposals []Proposal) {
+// findStartProposals computes the proposals of startBrokers. startProposals caches the result.
+func (rp *remedyPlanner) findStartProposals() (proposals []Proposal) {
 	// While "kstate control" acts as the controller, its ID may look like that of a dead broker.
 	dead := slices.DeleteFunc(rp.downBrokers(), rp.isOwnController)
 	if len(dead) == 0 {
@@ -44,7 +44,7 @@ func (rp *remedyPlanner) proposeStarts() (proposals []Proposal) {
 // splitIntoStartGroups returns groups that together include all the given dead brokers.
 func (rp *remedyPlanner) splitIntoStartGroups(dead []int32) (groups [][]int32) {
 	for len(dead) > 0 {
-		group := rp.startGroup(dead[:1])
+		group := rp.brokersToStartTogether(dead[:1])
 		groups = append(groups, group)
 		dead = model.Without(dead, group)
 	}
@@ -56,7 +56,7 @@ func (rp *remedyPlanner) splitIntoStartGroups(dead []int32) (groups [][]int32) {
 func startReportedBrokers(rp *remedyPlanner, findings []*finding.Finding) (proposals []Proposal) {
 	for _, proposal := range rp.startProposals() {
 		// The ISRs prove the start order safe, so offer the plan even if it can't be simulated.
-		proposal.Proven = true
+		proposal.OfferIfUnconfirmed = true
 
 		// The plan may leave a broker's start to the next audit, but is still the first step for that broker.
 		covered := slices.Concat(proposal.Brokers(finding.ActionStart), proposal.postponedStarts)
@@ -91,7 +91,7 @@ func startReplicasBeforeElection(rp *remedyPlanner, findings []*finding.Finding)
 	}
 
 	// One plan serves all of those partitions.
-	plan := sequence(rp.startSafely(rp.startGroup(toStart)), rp.auditToCompareLogs()).withoutSimulation()
+	plan := sequence(rp.startSafely(rp.brokersToStartTogether(toStart)), rp.auditToCompareLogs()).withoutSimulation()
 	for _, f := range findings {
 		if hasDeadReplica[partitionOf(f)] {
 			proposals = append(proposals, Proposal{Plan: plan, For: f})

@@ -13,7 +13,7 @@ import (
 // and the other replicas truncate their logs. kstate can't see a dead broker's disk, so the plan that
 // starts the brokers has a case for each possibility: all, some or none of the holders have their data.
 
-// startSafely returns a plan that safely starts a group of dead brokers, as returned by startGroup.
+// startSafely returns a plan that safely starts a group of dead brokers, as returned by brokersToStartTogether.
 func (rp *remedyPlanner) startSafely(group []int32) Plan {
 	// If a topic may be half deleted, any start may lose records. Only the live brokers can tell.
 	if rp.mustQueryBeforeStarting(group) {
@@ -39,7 +39,7 @@ func (rp *remedyPlanner) startSafely(group []int32) Plan {
 // brokers that a reassignment named by mistake.
 func (rp *remedyPlanner) startRegardlessOfDisks(group []int32) Plan {
 	plan := rp.startInOrder(group, rp.leaderlessPartitions())
-	plan.Else = rp.ifBrokersDoNotExist(group)
+	plan.Else = rp.alternativeForUnknownBrokers(group)
 
 	// "kstate control" acts as the controller under the ID lastStaticID, which may then look like a dead broker's.
 	if slices.Contains(group, lastStaticID) {

@@ -12,10 +12,10 @@ import (
 // its ISR, then broker 2 must be up before broker 1 starts. A leaderlessPartition records this by having
 // broker 2 in deadInSync and broker 1 in riskyToStart.
 
-// startGroup returns the dead brokers in ids, plus any other dead brokers that must be started in
+// brokersToStartTogether returns the dead brokers in ids, plus any other dead brokers that must be started in
 // the same plan for it to be safe. Two brokers belong together if they share an offline partition
 // or if one must start before the other.
-func (rp *remedyPlanner) startGroup(ids []int32) []int32 {
+func (rp *remedyPlanner) brokersToStartTogether(ids []int32) []int32 {
 	group := rp.downBrokersAmong(ids)
 
 	// A new member may link the group to further partitions, so repeat until it stops growing.

@@ -55,7 +55,7 @@ func (rp *remedyPlanner) unblockTopic(name string) (plans []Plan) {
 
 	// A new controller resumes the reassignments that it finds in the topic's znode.
 	if t := rp.view.Topic(name); t != nil && t.Reassigning > 0 {
-		plans = append(plans, rp.eraseAllMoves(name))
+		plans = append(plans, rp.eraseMovesOfTopic(name))
 	}
 
 	// If the topic is being deleted anyway, remove what remains of it or let kstate take over.

@@ -80,7 +80,7 @@ func (rp *remedyPlanner) deadBrokersToStart(partitions []model.TopicPartition) [
 
 	// kstate's own controller has a broker ID, but is no broker that could be started.
 	dead = slices.DeleteFunc(dead, rp.isOwnController)
-	return rp.startGroup(dead)
+	return rp.brokersToStartTogether(dead)
 }
 
 // WithDowntimeWarnings adds warnings to plan about how clients will be affected while the brokers that

@@ -10,12 +10,12 @@ import (
 // replicas. If a broker with such a surplus replica is gone for good, the replica can simply be
 // dropped. Replacing it would replicate data needlessly.
 
-// partitionsWithSurplusOn returns those of the partitions that have their intended number of in-sync
+// partitionsWithSurplusReplicas returns those of the partitions that have their intended number of in-sync
 // replicas even without goneBrokers. It looks for them only if the cluster may be older than Kafka 2.4.
-func (rp *remedyPlanner) partitionsWithSurplusOn(
+func (rp *remedyPlanner) partitionsWithSurplusReplicas(
 	goneBrokers []int32, partitions []model.TopicPartition,
 ) (surplus []model.TopicPartition) {
-	if !rp.mayPredate24() {
+	if !rp.mustAvoidKafka24Features() {
 		return nil
 	}
 

@@ -38,7 +38,7 @@ func (rp *remedyPlanner) leaderLikelyCausesLag(tp model.TopicPartition, p *model
 	if len(p.ISR()) > 1 {
 		return false // some follower keeps up with the leader
 	}
-	followers := rp.laggards(tp, p)
+	followers := rp.stuckFollowers(tp, p)
 	if len(followers) == 0 {
 		return false
 	}

@@ -42,7 +42,7 @@ func (rp *remedyPlanner) fixIgnoredRequest(broker int32, tp model.TopicPartition
 // firstRejectedPartition returns the first partition of tp's topic for which the broker rejects requests,
 // or tp if there is none. This makes the plans for all of the topic's partitions identical.
 func (rp *remedyPlanner) firstRejectedPartition(broker int32, tp model.TopicPartition) model.TopicPartition {
-	for _, rejection := range rp.answer(broker).Refusals {
+	for _, rejection := range rp.answerOf(broker).Refusals {
 		if rejection.Topic == tp.Topic && rp.znodes.IsCurrent(rejection.Observed) {
 			return rejection.TopicPartition()
 		}
@@ -50,9 +50,9 @@ func (rp *remedyPlanner) firstRejectedPartition(broker int32, tp model.TopicPart
 	return tp
 }
 
-// removeOldLog returns the plans for a log that the broker has on disk but doesn't serve, probably
+// plansForUnservedLog returns the plans for a log that the broker has on disk but doesn't serve, probably
 // because it belongs to an earlier topic.
-func (rp *remedyPlanner) removeOldLog(broker int32, tp model.TopicPartition, log state.Log) []Plan {
+func (rp *remedyPlanner) plansForUnservedLog(broker int32, tp model.TopicPartition, log state.Log) []Plan {
 	partitions := rp.unservedPartitionsWith(broker, tp)
 	moveLogs := rp.moveLogsIfOld(broker, partitions, rp.moveLogsStep(broker, partitions, log))
 	if model.IsInternalTopic(tp.Topic) {
@@ -89,7 +89,7 @@ func (rp *remedyPlanner) unservedPartitionsWith(broker int32, tp model.TopicPart
 // is only one partition, log must be its log.
 func (rp *remedyPlanner) moveLogsStep(broker int32, partitions []model.TopicPartition, log state.Log) Plan {
 	if len(partitions) == 1 {
-		logPath := path.Join(logDirPath(rp.answer(broker), log), partitions[0].String())
+		logPath := path.Join(logDirPath(rp.answerOf(broker), log), partitions[0].String())
 		return manualStartStep([]int32{broker},
 			"stop broker %d, move %s out of its log directory, and start it again", broker, logPath)
 	}

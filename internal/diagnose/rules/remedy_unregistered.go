@@ -92,7 +92,7 @@ func (rp *remedyPlanner) checkNoneIsRunning(p Plan) Plan {
 	}
 
 	mayBeZombie := func(id int32) bool {
-		return !rp.view.IsLiveOrShuttingDown(id) && rp.condition(id) == state.BrokerUnknown
+		return !rp.view.IsLiveOrShuttingDown(id) && rp.brokerCondition(id) == state.BrokerUnknown
 	}
 	if !slices.ContainsFunc(p.Brokers(finding.ActionStart), mayBeZombie) {
 		return Plan{}

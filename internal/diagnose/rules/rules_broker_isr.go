@@ -116,5 +116,5 @@ func fixBrokerInNoISR(rp *remedyPlanner, f *finding.Finding) []Plan {
 	if len(lagging) > 0 {
 		await = rp.awaitFollowers(lagging[0], id)
 	}
-	return slices.Concat(remedies, rp.examineLeaderOfFollower(id), []Plan{await, rp.restartLaggard(id)})
+	return slices.Concat(remedies, rp.examineLeaderOfFollower(id), []Plan{await, rp.restartIfNoticed(id)})
 }

@@ -140,7 +140,7 @@ func findBrokerReturnMissed(pass *checkPass) {
 			Brokers:  []int32{task.Broker},
 			Topics:   topicsOf(led),
 			Reported: reportedPartitions(led),
-			Because:  pass.idleControllerRootCause(),
+			Because:  pass.idleControllerCauseID(),
 		}
 		f.Headline = fmt.Sprintf("broker %d has registered again, unnoticed by the controller", task.Broker)
 		f.Text = fmt.Sprintf("%s: if it has restarted, it is not serving %s or replicating any partition",

@@ -80,7 +80,7 @@ func fixControllerNotRegistered(rp *remedyPlanner, f *finding.Finding) []Plan {
 }
 
 var controllerKeepsChangingRule = Rule{
-	Kind:     ControllerNotAnswering,
+	Kind:     ControllerKeepsChanging,
 	Severity: finding.SeverityError,
 	Description: "on a live cluster: controllers keep being elected and resigning, " +
 		"or (dashboard only) two in a row have ended with the same work undone",
@@ -92,7 +92,7 @@ var controllerKeepsChangingRule = Rule{
 }
 
 func findControllerKeepsChanging(pass *checkPass) {
-	if pass.controllerProblem() != ControllerNotAnswering {
+	if pass.controllerProblem() != ControllerKeepsChanging {
 		return
 	}
 

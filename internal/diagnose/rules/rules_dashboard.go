@@ -16,9 +16,9 @@ const (
 	BrokerDrained      Kind = "broker-drained"
 )
 
-// screenRules report what only the running dashboard knows. Their checks get its current frame, a snapshot
+// dashboardRules report what only the running dashboard knows. Their checks get its current frame, a snapshot
 // of its state. The two rules about the simulated brokers are in rules_lab.go.
-var screenRules = []Rule{
+var dashboardRules = []Rule{
 	controllerPausedRule,
 	controllerReplacedRule,
 	controllerRivalRule,
@@ -84,7 +84,7 @@ var controllerReplacedRule = Rule{
 }
 
 func findControllerReplaced(pass *checkPass, current *frame.Frame) {
-	if newController, replaced := pass.succeedingController(current.Controller); replaced {
+	if newController, replaced := pass.successorController(current.Controller); replaced {
 		pass.report(finding.Finding{Text: controllerReplacedText(newController)})
 	}
 }

@@ -49,7 +49,7 @@ func findDeletionBlocked(pass *checkPass, topic string, blockers []blocker) {
 
 	// The remaining logs show how far the deletion has got, which is beside the point if a config is at fault.
 	first := blockers[0]
-	isMisconfigured := first.kind == disabledDeletion || first.kind == unreachableHost
+	isMisconfigured := first.kind == blockedByConfig || first.kind == blockedByUnreachableBroker
 	if !isMisconfigured {
 		pass.appendRemainingLogs(f)
 	}
@@ -148,7 +148,7 @@ func (c *knownCluster) blamedBrokersAreBack(f *finding.Finding) bool {
 func (c *knownCluster) isFirstBlockerADeadBroker(topic string) bool {
 	// The brokers with offline replicas come first, by ID, and then the reassignments.
 	blockers := c.blockersInZnodes(topic)
-	return len(blockers) > 0 && blockers[0].kind == downHost
+	return len(blockers) > 0 && blockers[0].kind == blockedByDownBroker
 }
 
 // fixDeletionBlockedInFrame returns the plans for the topic's first blocker. findDeletionBlockedInFrame
@@ -156,10 +156,10 @@ func (c *knownCluster) isFirstBlockerADeadBroker(topic string) bool {
 func fixDeletionBlockedInFrame(rp *remedyPlanner, _ *frame.Frame, f *finding.Finding) []Plan {
 	first := rp.deletionBlockers(f.Topic)[0]
 	switch {
-	case first.kind == unseenResponse:
+	case first.kind == blockedByUnseenResponse:
 		// Some broker hasn't responded to the controller, but kstate can't tell which.
 		return []Plan{findBrokerWithUndeletedLogs(f.Topic)}
-	case first.isStall(), first.kind == failedReplica:
+	case first.isStall(), first.kind == blockedByReplicaError:
 		// The controller has gone idle, or a broker failed to delete a replica. A new controller tries again.
 		return []Plan{rp.restartDeletion(f.Topic)}
 	}

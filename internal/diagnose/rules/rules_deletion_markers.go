@@ -35,7 +35,7 @@ var deletionDisabledRule = Rule{
 }
 
 func findDeletionDisabled(pass *checkPass, topic string, blockers []blocker) {
-	if len(blockers) > 0 && blockers[0].kind == disabledDeletion {
+	if len(blockers) > 0 && blockers[0].kind == blockedByConfig {
 		_, settingName := pass.znodes.DeletionSwitch() // normally delete.topic.enable
 		pass.reportf(finding.Finding{Topic: topic},
 			"the request to delete %s will be dropped: %s is false", topic, settingName)
@@ -80,7 +80,7 @@ var staleDeleteMarkerRule = Rule{
 	Summary:           "%d topic deletion requests were left behind",
 	SummaryInProgress: "%d topics are being deleted",
 	CheckCluster:      findStaleDeleteMarker,
-	PendingTask:       pendingDeletionTask,
+	PendingTask:       deletionTaskOfFinding,
 	MayBeTornRead:     topicKeptChangingAndNoCause, // drop it if the topic changed while being read
 	Explain:           explainStaleDeleteMarker,
 	Remedies:          usualRemedies,

@@ -24,7 +24,7 @@ const (
 	InternalTopicSingleReplica Kind = "internal-topic-single-replica"
 )
 
-var internalRules = []Rule{
+var internalTopicRules = []Rule{
 	internalTopicDeletingRule,
 	coordinatorUnavailableRule,
 	internalTopicNotCreatableRule,
@@ -56,7 +56,7 @@ func findInternalTopicDeleting(pass *checkPass, topic string, blockers []blocker
 		Headline: fmt.Sprintf("%s is marked for deletion", topic),
 		Text:     fmt.Sprintf("%s is marked for deletion: if it is deleted, %s", topic, EffectOfDeletion(topic)),
 	}
-	if len(blockers) > 0 && blockers[0].kind == downHost {
+	if len(blockers) > 0 && blockers[0].kind == blockedByDownBroker {
 		f.Because = blockers[0].rootCauseID() // the deletion is waiting for a broker that is down
 	}
 	pass.report(f)

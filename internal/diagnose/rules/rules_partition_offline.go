@@ -148,7 +148,7 @@ func findUncleanElectionImminent(pass *checkPass, tp model.TopicPartition, p *mo
 	}
 
 	// Work out the election that the controller would hold, with the topic's current settings.
-	election := pass.electionOutcome(tp, model.OfflineStrategy)
+	election := pass.successfulElection(tp, model.OfflineStrategy)
 	if election == nil || !election.Unclean {
 		return
 	}
@@ -170,7 +170,7 @@ func findUncleanElectionImminent(pass *checkPass, tp model.TopicPartition, p *mo
 func explainUncleanElectionImminent(
 	e *explanationBuilder, tp model.TopicPartition, p *model.Partition, cause *finding.Cause,
 ) {
-	cause.Text = describeImminentLoss(e.electionOutcome(tp, model.OfflineUncleanStrategy), p)
+	cause.Text = describeImminentLoss(e.successfulElection(tp, model.OfflineUncleanStrategy), p)
 	cause.Blocking = true
 	cause.Evidence = []finding.Evidence{
 		e.stateEvidence(tp),
@@ -195,5 +195,5 @@ func describeImminentLoss(election *model.Verdict, p *model.Partition) string {
 }
 
 func fixUncleanElectionImminent(rp *remedyPlanner, f *finding.Finding) []Plan {
-	return []Plan{rp.disableUncleanUrgently(partitionOf(f).Topic)}
+	return []Plan{rp.disableUncleanBeforeAnyElection(partitionOf(f).Topic)}
 }

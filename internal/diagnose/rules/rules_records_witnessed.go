@@ -79,7 +79,7 @@ var unfinishedDeletionRule = Rule{
 	Summary:        "%d partitions may have been emptied by an unfinished deletion",
 	CheckCluster:   findInferredUnfinishedDeletion,
 	CheckFrame:     findWitnessedUnfinishedDeletion,
-	Remedies:       []Proposer{onePlanPerFinding((*remedyPlanner).salvageLostRecords)},
+	Remedies:       []Proposer{onePlanPerFinding((*remedyPlanner).saveOrResendLostRecords)},
 	CannotSimulate: true,
 }
 
@@ -88,7 +88,7 @@ var unfinishedDeletionRule = Rule{
 func findInferredUnfinishedDeletion(pass *checkPass) {
 	for _, loss := range pass.forgottenDeletions() {
 		tp := loss.TopicPartition
-		lastCopies := pass.lastCopies()[tp]
+		lastCopies := pass.lastCopyHolders()[tp]
 		if len(lastCopies) == 0 {
 			continue
 		}
@@ -106,7 +106,7 @@ func findInferredUnfinishedDeletion(pass *checkPass) {
 func findWitnessedUnfinishedDeletion(pass *checkPass, current *frame.Frame) {
 	for _, loss := range pass.facts.Losses {
 		tp := loss.TopicPartition
-		if loss.Deletion == state.Forgotten && len(pass.lastCopies()[tp]) > 0 {
+		if loss.Deletion == state.Forgotten && len(pass.lastCopyHolders()[tp]) > 0 {
 			headline := fmt.Sprintf("%s may have been emptied by an unfinished deletion", tp)
 			details := "the brokers that were up may have deleted their logs"
 			pass.reportWitnessedLoss(&loss, current.Now, headline, details)

@@ -17,7 +17,7 @@ import (
 func perBrokerAnswer(check func(pass *checkPass, id int32, answer *state.BrokerAnswer)) func(*checkPass) {
 	return func(pass *checkPass) {
 		for _, id := range pass.answers().IDs() {
-			if answer := pass.answer(id); answer != nil {
+			if answer := pass.answerOf(id); answer != nil {
 				check(pass, id, answer)
 			}
 		}

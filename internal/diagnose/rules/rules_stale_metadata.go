@@ -28,7 +28,7 @@ var brokerMetadataStaleRule = Rule{
 }
 
 func findBrokerMetadataStale(pass *checkPass, id int32, _ *state.BrokerAnswer) {
-	if !pass.isStale(id) {
+	if !pass.hasMissedUpdates(id) {
 		return
 	}
 
@@ -61,7 +61,7 @@ func findBrokerMetadataStale(pass *checkPass, id int32, _ *state.BrokerAnswer) {
 // problemBehindStaleMetadata returns the cause ID of the problem that has left the broker with stale
 // metadata, such as a controller that missed its restart, or "" if none is known.
 func (pass *checkPass) problemBehindStaleMetadata(id int32) string {
-	causeID := pass.firstFaultRootCause(id)
+	causeID := pass.firstFaultCauseID(id)
 	isStaleMetadataItself := causeID == brokerProblemCauseID(BrokerMetadataStale, id)
 	if isStaleMetadataItself {
 		return ""
@@ -118,5 +118,5 @@ func explainBrokerMetadataStale(e *explanationBuilder, id int32, _ *state.Broker
 
 // staleMetadataRemedies returns the plans for a finding about a broker with stale metadata.
 func (rp *remedyPlanner) staleMetadataRemedies(f *finding.Finding) []Plan {
-	return rp.missedUpdatesRemedies(*f.Broker)
+	return rp.remediesForStaleBroker(*f.Broker)
 }

@@ -60,7 +60,7 @@ func (pass *checkPass) unassignedLogMayBeInUse(tp model.TopicPartition, log stat
 
 	// After a rollback, ZooKeeper's assignments may be out of date.
 	isServed := !log.Unserved
-	return len(pass.rolledBack()) > 0 && isServed
+	return len(pass.rolledBackPartitions()) > 0 && isServed
 }
 
 func explainStrayReplica(e *explanationBuilder, f *finding.Finding, cause *finding.Cause) {

@@ -13,7 +13,7 @@ import (
 // first, in the same order. The rest follow from least to most harmful. The result is never nil.
 func AllRemedies(findings []finding.Finding) []finding.Remedy {
 	// Group the findings as the report does, into one paragraph for each root cause.
-	report := mergeDeadBrokers(paragraphs(findings))
+	report := mergeDeadBrokers(groupIntoParagraphs(findings))
 	report = slices.DeleteFunc(report, func(p *paragraph) bool { return p.severity == finding.SeverityInfo })
 
 	expanded := []finding.Remedy{}

@@ -14,8 +14,8 @@ import (
 //
 // A finding lists its best remedy first. Its Remedies are nil if it has none.
 
-// A choice holds the remedies selected for one paragraph of an audit report.
-type choice struct {
+// A remedyChoice holds the remedies selected for one paragraph of an audit report.
+type remedyChoice struct {
 	paragraph *paragraph
 
 	needed         []finding.Remedy // all are needed, because each fixes only some of the findings
@@ -31,8 +31,8 @@ type choice struct {
 }
 
 // chooseReportRemedies returns a choice for each paragraph, in the same order.
-func chooseReportRemedies(paragraphs []*paragraph) []choice {
-	choices := make([]choice, 0, len(paragraphs))
+func chooseReportRemedies(paragraphs []*paragraph) []remedyChoice {
+	choices := make([]remedyChoice, 0, len(paragraphs))
 	retirementShown := false
 	for _, p := range paragraphs {
 		c := p.chooseOwnRemedies().withoutRepeating(choices)
@@ -46,11 +46,11 @@ func chooseReportRemedies(paragraphs []*paragraph) []choice {
 }
 
 // chooseOwnRemedies selects the remedies for p without regard to the other paragraphs.
-func (p *paragraph) chooseOwnRemedies() choice {
+func (p *paragraph) chooseOwnRemedies() remedyChoice {
 	findings := p.findingsWorthFixing()
 	cover := fewestRemedies(p.withoutRiskyEffects(findings))
 
-	c := choice{paragraph: p, needed: cover.remedies, uncoveredCount: cover.uncoveredCount}
+	c := remedyChoice{paragraph: p, needed: cover.remedies, uncoveredCount: cover.uncoveredCount}
 	if len(c.needed) == 1 {
 		c.alternatives = alternativesTo(&c.needed[0], findings)
 	}
@@ -63,7 +63,7 @@ func (p *paragraph) findingsWorthFixing() []*finding.Finding {
 	onlyInfo := p.severity == finding.SeverityInfo
 
 	var worthFixing []*finding.Finding
-	for _, f := range slices.Concat(p.effects, []*finding.Finding{p.cause}) {
+	for _, f := range slices.Concat(p.members, []*finding.Finding{p.cause}) {
 		if f == nil || f.Remedies == nil {
 			continue
 		}
@@ -116,7 +116,7 @@ func (p *paragraph) retirementRemedy() *finding.Remedy {
 
 // withoutRepeating returns c without the remedies that the earlier choices already show. If any of them
 // is needed, the result refers to the paragraph that shows the first such remedy.
-func (c choice) withoutRepeating(earlier []choice) choice {
+func (c remedyChoice) withoutRepeating(earlier []remedyChoice) remedyChoice {
 	for _, r := range c.needed {
 		if i := firstChoiceShowing(earlier, &r); i >= 0 {
 			between := earlier[i+1:]
@@ -133,9 +133,9 @@ func (c choice) withoutRepeating(earlier []choice) choice {
 }
 
 // firstChoiceShowing returns the index of the first choice that shows r or a remedy that stands in for it, or -1.
-func firstChoiceShowing(choices []choice, r *finding.Remedy) int {
+func firstChoiceShowing(choices []remedyChoice, r *finding.Remedy) int {
 	standsIn := func(shown finding.Remedy) bool { return repeatsZnodeEdit(r, &shown) || makesRedundant(&shown, r) }
-	return slices.IndexFunc(choices, func(c choice) bool {
+	return slices.IndexFunc(choices, func(c remedyChoice) bool {
 		return slices.ContainsFunc(c.needed, standsIn) || slices.ContainsFunc(c.alternatives, standsIn)
 	})
 }
@@ -147,7 +147,7 @@ func repeatsZnodeEdit(r, shown *finding.Remedy) bool {
 }
 
 // allOnlyReferBack reports whether each choice refers to an earlier paragraph and needs no other remedy.
-func allOnlyReferBack(choices []choice) bool {
+func allOnlyReferBack(choices []remedyChoice) bool {
 	for _, c := range choices {
 		if c.shownEarlierIn == nil || len(c.needed) > 0 {
 			return false

@@ -46,7 +46,7 @@ func lastCopiesIn(s decodedSnapshot) lastCopies {
 	// First, the partitions that a deletion may have emptied under an earlier controller. Only those that
 	// the audit reports count, because it knows which replicas have since truncated their logs.
 	if suspected := state.ForgottenDeletions(s.snap, s.cluster); suspected != nil {
-		findings := rules.OfCluster(s.cluster).With(rules.Facts{Snapshot: s.snap}).Findings()
+		findings := rules.OfCluster(s.cluster).WithFacts(rules.Facts{Snapshot: s.snap}).Findings()
 		reported := partitionsWithUnfinishedDeletion(findings)
 		for _, loss := range suspected {
 			if reported[loss.TopicPartition.String()] {

@@ -25,7 +25,7 @@ func checkNewController(ctx context.Context, p *Plan, s decodedSnapshot) error {
 		return err
 	}
 
-	findings := rules.OfCluster(s.cluster).With(rules.Facts{StartupBlockers: blockers}).Findings()
+	findings := rules.OfCluster(s.cluster).WithFacts(rules.Facts{StartupBlockers: blockers}).Findings()
 	var damage []string
 	for _, f := range findings {
 		if f.Kind == rules.ControllerCannotStart {

@@ -30,7 +30,7 @@ func (c *checker) addAuditFindings() {
 // the given kinds.
 func (c *checker) auditSubjects(kinds ...rules.Kind) map[string]bool {
 	subjects := map[string]bool{}
-	for _, f := range c.audit.FindingsOf(kinds...) {
+	for _, f := range c.audit.FindingsOfKinds(kinds...) {
 		subjects[cmp.Or(f.Partition, f.Topic)] = true
 	}
 	return subjects
@@ -38,7 +38,7 @@ func (c *checker) auditSubjects(kinds ...rules.Kind) map[string]bool {
 
 // addUnreadZnodes reports the znodes that kstate couldn't read, sorted by path.
 func (c *checker) addUnreadZnodes() {
-	unread := c.audit.FindingsOf(rules.NoPermission, rules.ReadFailed)
+	unread := c.audit.FindingsOfKinds(rules.NoPermission, rules.ReadFailed)
 	slices.SortFunc(unread, func(a, b finding.Finding) int { return cmp.Compare(a.Path, b.Path) })
 	for _, f := range unread {
 		c.add("no-permission", f.Path)
@@ -46,25 +46,25 @@ func (c *checker) addUnreadZnodes() {
 }
 
 func (c *checker) addAuditedBrokers() {
-	for _, f := range c.audit.FindingsOf(rules.BrokerIDNotInteger) {
+	for _, f := range c.audit.FindingsOfKinds(rules.BrokerIDNotInteger) {
 		c.add("broker-id-not-a-number", f.Path)
 	}
-	for _, f := range c.audit.FindingsOf(rules.BrokerZnodePersistent) {
+	for _, f := range c.audit.FindingsOfKinds(rules.BrokerZnodePersistent) {
 		c.add("broker-registration-persistent", strconv.Itoa(int(*f.Broker)))
 	}
 }
 
 func (c *checker) addAuditedTopics() {
-	for _, f := range c.audit.FindingsOf(rules.TopicZnodeUnparsable) {
+	for _, f := range c.audit.FindingsOfKinds(rules.TopicZnodeUnparsable) {
 		c.add("topic-znode-unreadable", f.Topic).atStage(c.stageThatReadsTopicZnode(f.Topic))
 	}
-	for _, f := range c.audit.FindingsOf(rules.DuplicateReplica) {
+	for _, f := range c.audit.FindingsOfKinds(rules.DuplicateReplica) {
 		topicOfPartition := f.About().Topic
 		if !c.isMarkedForDeletion(topicOfPartition) { // such a topic isn't copied
 			c.addOnce("duplicate-replica", f.Partition)
 		}
 	}
-	for _, f := range c.audit.FindingsOf(rules.OrphanTopicConfig) {
+	for _, f := range c.audit.FindingsOfKinds(rules.OrphanTopicConfig) {
 		c.add("orphan-topic-config", f.Topic)
 	}
 }
@@ -72,7 +72,7 @@ func (c *checker) addAuditedTopics() {
 // addLostAdminRequests reports the elections and reassignments that are requested below /admin,
 // where a KRaft controller doesn't look for them.
 func (c *checker) addLostAdminRequests() {
-	requests := c.audit.FindingsOf(
+	requests := c.audit.FindingsOfKinds(
 		rules.ElectionPending, rules.ElectionUnparsable,
 		rules.ReassignmentZnodePresent, rules.ReassignmentUnparsable,
 	)
@@ -87,7 +87,7 @@ func (c *checker) addUnparsableConfigs() {
 	const kind = "config-value-not-a-string" // named after the usual fault, but it covers all
 
 	hasOnlyConfig := c.auditSubjects(rules.OrphanTopicConfig)
-	for _, f := range c.audit.FindingsOf(rules.ConfigUnparsable) {
+	for _, f := range c.audit.FindingsOfKinds(rules.ConfigUnparsable) {
 		parseErr, _ := c.cluster.ZnodeError(f.Path)
 		if parseErr.Ignored {
 			continue // Kafka treats this config as empty

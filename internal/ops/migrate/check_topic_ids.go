@@ -39,7 +39,7 @@ func (c *checker) checkMissingTopicIDs(idsOnBrokers map[string]model.Uuid) {
 // checkDuplicateTopicIDs reports the topics that share an ID, sorted by name.
 func (c *checker) checkDuplicateTopicIDs() {
 	stageByTopic := map[string]stage{}
-	for _, shared := range c.audit.FindingsOf(rules.TopicIDDuplicate) {
+	for _, shared := range c.audit.FindingsOfKinds(rules.TopicIDDuplicate) {
 		topics := c.conflictingTopics(shared.Topics)
 		if len(topics) < 2 {
 			continue
