@@ -1,7 +1,6 @@
 package admin
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
@@ -141,11 +140,4 @@ func aclText(grants []zkwatch.Grant) string {
 		entries = append(entries, g.Scheme+":"+g.ID+":"+perms)
 	}
 	return strings.Join(entries, ", ")
-}
-
-// warnOnce adds a warning unless the plan already has it.
-func (d *draft) warnOnce(format string, args ...any) {
-	if text := fmt.Sprintf(format, args...); !slices.Contains(d.plan.WarningTexts(), text) {
-		d.warn("%s", text)
-	}
 }

@@ -12,6 +12,7 @@ import (
 	"kstate/internal/diagnose/leaders"
 	"kstate/internal/kafka/client"
 	"kstate/internal/util/progress"
+	"kstate/model/command"
 	"kstate/zkwatch"
 )
 
@@ -118,4 +119,16 @@ func (a *Administrator) Close() {
 	if c := a.requestClient(); c != nil {
 		c.Close()
 	}
+}
+
+// AwaitWrites blocks until all writes in progress have finished. Each of them holds a read lock, so it is enough
+// to get the write lock.
+func (a *Administrator) AwaitWrites() {
+	a.writesInProgress.Lock()
+	defer a.writesInProgress.Unlock()
+}
+
+// recordEnd records the final result of a change in the audit log.
+func (a *Administrator) recordEnd(p *command.Plan, text string) error {
+	return a.Audit.RecordEnd(p, a.Conn.State().SessionID, text)
 }

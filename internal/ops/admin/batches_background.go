@@ -138,3 +138,12 @@ func (a *Administrator) ElectsUncleanly() bool {
 	bg := a.dashboard.activeRun()
 	return bg != nil && bg.electsUncleanly
 }
+
+// dashboardStepTimeout returns how long the dashboard waits for one step of a batched change. It is long
+// with an Engine, because the operator may have paused it.
+func (a *Administrator) dashboardStepTimeout() time.Duration {
+	if a.Engine != nil {
+		return time.Hour
+	}
+	return defaultStepTimeout
+}

@@ -64,9 +64,6 @@ type writeCoordinator interface {
 	RequestStepped(ctx context.Context, topic string) error
 }
 
-// viaEngine is the route of a request that goes to the Engine. A plan shows it as "via kstate's own controller".
-const viaEngine = "kstate's own controller"
-
 // checkEngineUrgentWork refuses a plan if the paused Engine has urgent work. ZooKeeper doesn't show the
 // effects of that work yet, so the plan can't have taken them into account.
 func (a *Administrator) checkEngineUrgentWork(p *Plan) error {
@@ -84,15 +81,6 @@ func (a *Administrator) checkEngineUrgentWork(p *Plan) error {
 			fmt.Sprintf("%s, and the paused controller has not handled that yet; let it continue first", problem))
 	}
 	return err
-}
-
-// dashboardStepTimeout returns how long the dashboard waits for one step of a batched change. It is long
-// with an Engine, because the operator may have paused it.
-func (a *Administrator) dashboardStepTimeout() time.Duration {
-	if a.Engine != nil {
-		return time.Hour
-	}
-	return defaultStepTimeout
 }
 
 // electLeaders sends an ElectLeaders request to the Engine, or else to the cluster's controller.

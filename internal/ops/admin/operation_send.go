@@ -9,7 +9,6 @@ import (
 	"kstate/internal/cluster/source"
 	"kstate/internal/kafka/client"
 	"kstate/model"
-	"kstate/model/command"
 )
 
 // writtenMessage tells the operator that a change has been written to ZooKeeper.
@@ -165,16 +164,4 @@ func wrapUnknownRequestError(err error) error {
 		return err
 	}
 	return source.Unknown(err)
-}
-
-// AwaitWrites blocks until all writes in progress have finished. Each of them holds a read lock, so it is enough
-// to get the write lock.
-func (a *Administrator) AwaitWrites() {
-	a.writesInProgress.Lock()
-	defer a.writesInProgress.Unlock()
-}
-
-// recordEnd records the final result of a change in the audit log.
-func (a *Administrator) recordEnd(p *command.Plan, text string) error {
-	return a.Audit.RecordEnd(p, a.Conn.State().SessionID, text)
 }

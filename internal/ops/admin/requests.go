@@ -122,3 +122,6 @@ func (p *Plan) checkSameCluster(reportedID, addresses string) {
 	}
 	p.addPassedCheck(checkName, fmt.Sprintf("%s belongs to cluster %s", addresses, reportedID))
 }
+
+// viaEngine is the route of a request that goes to the Engine. A plan shows it as "via kstate's own controller".
+const viaEngine = "kstate's own controller"

@@ -53,3 +53,10 @@ func (d *draft) warnOfUnknownSetting(s severity, setting, format string, args ..
 		Rank:    int(s),
 	})
 }
+
+// warnOnce adds a warning unless the plan already has it.
+func (d *draft) warnOnce(format string, args ...any) {
+	if text := fmt.Sprintf(format, args...); !slices.Contains(d.plan.WarningTexts(), text) {
+		d.warn("%s", text)
+	}
+}
