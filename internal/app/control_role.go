@@ -149,7 +149,7 @@ func (c *Control) loseTerm(t *term) {
 
 // rolePlan returns the plan that stands for a change of kstate's role in the audit log.
 func (c *Control) rolePlan(what string) *command.Plan {
-	return &command.Plan{What: what, Source: c.admin.Planner.Name, ClusterID: c.clusterID}
+	return &command.Plan{What: what, Source: c.admin.Planner.ClusterName, ClusterID: c.clusterID}
 }
 
 // auditRole records a change of kstate's role in the audit log. It doesn't wait for the file,

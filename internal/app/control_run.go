@@ -152,7 +152,7 @@ func (c *Control) connect(ctx context.Context) (err error) {
 
 	// The operator's changes have a connection of their own, which allows the writes of admin mode.
 	const dryRun = false
-	settings := admin.Settings{Broker: c.opt.Settings.Given, Context: c.opt.Context}
+	settings := admin.Settings{Broker: c.opt.Settings.Given, ContextName: c.opt.Context}
 	if err := c.admin.Connect(c.opt.ZooKeeper, settings, dryRun); err != nil {
 		c.conns.Close()
 		return err

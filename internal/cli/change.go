@@ -100,7 +100,7 @@ func withPlanner(inv *invocation, a *admin.Administrator, plan func() error) err
 		return err
 	}
 
-	task := a.CountStages()
+	task := a.ShowPlanningProgress()
 	defer task.End()
 
 	err := doUntilInterrupted(inv, plan)
@@ -178,7 +178,7 @@ func loadSavedCluster(inv *invocation, a *admin.Administrator, settings admin.Se
 	}
 
 	settings.Broker = a.SavedSnapshot.Config.Settings
-	a.Planner = &admin.Planner{Source: admin.NewSnapshotSource(a.SavedSnapshot), Name: from.String(), Settings: settings}
+	a.Planner = &admin.Planner{Znodes: admin.NewSnapshotSource(a.SavedSnapshot), ClusterName: from.String(), Settings: settings}
 	return nil
 }
 
@@ -187,7 +187,7 @@ func adminSettings(inv *invocation) (admin.Settings, error) {
 	broker, err := analysisSettings(inv)
 	return admin.Settings{
 		Broker:          broker,
-		Context:         inv.savedContext.name,
+		ContextName:     inv.savedContext.name,
 		IsAuthenticated: inv.hasAny(zookeeperDigestFlag, tlsCertFlag),
 	}, err
 }

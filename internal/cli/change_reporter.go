@@ -103,7 +103,7 @@ func (c *changeReporter) finish(op *admin.Operation, final *admin.Progress, err 
 	if err != nil && final.GiveBackCommands != nil {
 		err = fmt.Errorf("%w\nTo give the leadership back:%s", err, c.commandLines(final.GiveBackCommands))
 	}
-	if err != nil && (final.Result == admin.Partly || final.Blocked) {
+	if err != nil && (final.Result == admin.PartlyDone || final.Blocked) {
 		return &exitCodeError{code: exitFound, err: err}
 	}
 	return err
@@ -242,7 +242,7 @@ func (c *changeReporter) updateStatusLine(label string, done, total int) {
 // reportOutcome prints the final result for each partition, and adds it to the report.
 func (c *changeReporter) reportOutcome(final *admin.Progress) {
 	c.report.Outcome = &outcomeJSON{State: final.State, Text: final.Text}
-	for _, denied := range final.Denied {
+	for _, denied := range final.Rejected {
 		c.printLine(term.Bad.Sprintf("%s  %s: ", denied.TopicPartition, denied.Error), term.Plain.Of(denied.Message))
 	}
 	if len(final.Elections) > 0 {
@@ -253,7 +253,7 @@ func (c *changeReporter) reportOutcome(final *admin.Progress) {
 	for _, tp := range final.Pending {
 		c.report.Missed[tp.String()] = "the run ended before its batch finished"
 	}
-	for _, miss := range final.Missed {
+	for _, miss := range final.OffPlan {
 		name := miss.TopicPartition.String()
 		c.report.Missed[name] = miss.Why
 		listedAsElection := c.report.Elections[name] != nil

@@ -109,7 +109,7 @@ func progressStyle(update *admin.Progress) term.Style {
 	switch {
 	case update.Result == admin.Refused:
 		return term.Bad
-	case update.Result == admin.Partly || update.Blocked:
+	case update.Result == admin.PartlyDone || update.Blocked:
 		return term.Warn
 	case update.Result == admin.Done:
 		return term.Good

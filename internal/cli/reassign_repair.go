@@ -139,7 +139,7 @@ func saveRepair(inv *invocation, op *admin.Operation, planner *admin.Planner) ([
 	}
 
 	if repair.NeedsTool || inv.readOnly() {
-		connection := toolConnection(inv, repair, planner.Name)
+		connection := toolConnection(inv, repair, planner.ClusterName)
 		return toolInstructions(op, name, connection, planner.Throttle), nil
 	}
 

@@ -160,7 +160,7 @@ const maxSharedRoundAge = 10 * time.Second
 
 // newDeleter returns a function that deletes one topic. Its calls share their queries of the brokers.
 func newDeleter(inv *invocation) func(topic string) error {
-	round := &admin.SharedRound{MaxAge: maxSharedRoundAge}
+	round := &admin.SharedQueryRound{MaxAge: maxSharedRoundAge}
 	if inv.has(dryRunFlag) { // nothing is written, so there is no reason to look again
 		round.MaxAge = math.MaxInt64
 	}
@@ -170,7 +170,7 @@ func newDeleter(inv *invocation) func(topic string) error {
 		return runOperation(inv, func(a *admin.Administrator) (*admin.Operation, error) {
 			prober = cmp.Or(prober, a.Probe)
 			a.Probe = prober
-			return a.PrepareSharing(round, func(p *admin.Planner) (*admin.Plan, error) { return p.DeleteTopic(topic) })
+			return a.PrepareWithSharedQueries(round, func(p *admin.Planner) (*admin.Plan, error) { return p.DeleteTopic(topic) })
 		})
 	}
 }

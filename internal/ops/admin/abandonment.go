@@ -27,7 +27,7 @@ func (a *Administrator) Abandon(w model.Withdrawal, stopsBatches bool) *Abandonm
 
 	for op := range a.dashboard.unfinishedOperations {
 		if withdrawsRequestOf(w, op.plan) {
-			op.abandonment.Store(abandonment)
+			op.withdrawalAttempt.Store(abandonment)
 		}
 	}
 	return abandonment

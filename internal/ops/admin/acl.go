@@ -44,10 +44,10 @@ func (d *draft) planACL(path string) string {
 		return settings.defaultACL(path)
 	}
 
-	if d.plan.ACLs == nil {
-		d.plan.ACLs = map[string]string{}
+	if d.plan.ACLSources == nil {
+		d.plan.ACLSources = map[string]string{}
 	}
-	d.plan.ACLs[path] = template
+	d.plan.ACLSources[path] = template
 	return aclText(aclCopiedTo(path, templateACL))
 }
 

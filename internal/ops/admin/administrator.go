@@ -40,7 +40,7 @@ type Administrator struct {
 	// WaitGroup, it also holds back new writes while Close is closing that log.
 	writesInProgress sync.RWMutex
 
-	planningProgress *progress.Task // shows how far planning has got (see CountStages); may be nil
+	planningProgress *progress.Task // shows how far planning has got (see ShowPlanningProgress); may be nil
 	dashboard        dashboardState
 }
 
@@ -88,8 +88,8 @@ func (a *Administrator) Connect(opt zkwatch.Options, settings Settings, dryRun b
 		settings.Identities = a.Conn.WhoAmI(a.Ctx)
 	}
 	a.Planner = &Planner{
-		Source:      a.Conn,
-		Name:        a.Conn.Address().String(),
+		Znodes:      a.Conn,
+		ClusterName: a.Conn.Address().String(),
 		Settings:    settings,
 		Pace:        leaders.Pace{Pause: leaders.DefaultPause},
 		canAbandon:  a.inControlMode(), // only kstate's own controller can stop a change partway

@@ -60,7 +60,7 @@ func (r *batchRun) awaitStep(requestPath string, endsBatch bool) error {
 
 	ctx, cancel := context.WithTimeout(r.workCtx, r.stepTimeout())
 	defer cancel()
-	gone, err := awaitZnodeGone(ctx, r.planner.Source, requestPath)
+	gone, err := awaitZnodeGone(ctx, r.planner.Znodes, requestPath)
 	if err != nil {
 		return err
 	}

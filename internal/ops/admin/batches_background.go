@@ -26,18 +26,18 @@ type backgroundRun struct {
 
 // startBatches starts the plan's batches in the background. It returns as soon as the first step
 // has been written, or the run has ended without one.
-func (c *Operation) startBatches() (message string, err error) {
-	ctx, stop := context.WithCancelCause(c.admin.Ctx)
-	bg := &backgroundRun{stop: stop, electsUncleanly: c.plan.Leaders.LosesRecords(), done: make(chan struct{})}
+func (op *Operation) startBatches() (message string, err error) {
+	ctx, stop := context.WithCancelCause(op.admin.Ctx)
+	bg := &backgroundRun{stop: stop, electsUncleanly: op.plan.Leaders.LosesRecords(), done: make(chan struct{})}
 	firstWrite := make(chan struct{})
-	run := c.newRun(ctx, RunOptions{
-		Timeout: c.admin.dashboardStepTimeout(),
+	run := op.newBatchRun(ctx, RunOptions{
+		Timeout: op.admin.dashboardStepTimeout(),
 		Wrote:   func() { close(firstWrite) },
 		Report:  bg.setProgress,
 	})
 	bg.progress = Progress{State: runInProgress.state, Text: awaitingControllerText, Batches: run.rollout.Progress()}
-	c.background = bg
-	c.admin.dashboard.lastRun.Store(bg)
+	op.background = bg
+	op.admin.dashboard.lastRun.Store(bg)
 
 	go func() {
 		defer stop(nil)
@@ -54,7 +54,7 @@ func (c *Operation) startBatches() (message string, err error) {
 		}
 	}
 
-	c.admin.offerOrderSavedBy(c.plan)
+	op.admin.offerOrderSavedBy(op.plan)
 	return "requested", nil
 }
 

@@ -99,7 +99,7 @@ func (r *batchRun) outcomeOf(v *model.View, change *command.LeaderChange) Electi
 		return o
 	}
 
-	response := r.electionResults[tp].Error
+	response := r.electionResponses[tp].Error
 	if whyFailed := leaders.Missed(v, change); whyFailed != "" {
 		o.Error = failedElectionError(v, change, response).String()
 		o.Why = whyFailed

@@ -26,14 +26,14 @@ var (
 	runAbandoned = runStatus{"abandoned", Refused} // the operator has withdrawn its request
 
 	// The run has fallen short of its goal.
-	runPartlyDone     = runStatus{"partly", Partly}
-	runChangedNothing = runStatus{"refused", Partly} // its batches are finished, but no partition is as planned
-	runStopped        = runStatus{"stopped", Partly} // the operator or an error has cut it short
+	runPartlyDone     = runStatus{"partly", PartlyDone}
+	runChangedNothing = runStatus{"refused", PartlyDone} // its batches are finished, but no partition is as planned
+	runStopped        = runStatus{"stopped", PartlyDone} // the operator or an error has cut it short
 
 	// The result is not known.
-	runInProgress     = runStatus{"running", Open}
-	runNotAwaited     = runStatus{"requested", Open} // kstate doesn't wait for its last step
-	runStoppedInDoubt = runStatus{"stopped", Open}   // an error has left the outcome of a step unknown
+	runInProgress     = runStatus{"running", Ongoing}
+	runNotAwaited     = runStatus{"requested", Ongoing} // kstate doesn't wait for its last step
+	runStoppedInDoubt = runStatus{"stopped", Ongoing}   // an error has left the outcome of a step unknown
 )
 
 // A runEnding says how a batchRun has ended.
@@ -65,8 +65,8 @@ func (r *batchRun) finalReport(ending runEnding) *Progress {
 		Text:             ending.text,
 		Result:           ending.status.result,
 		Elections:        r.results.elections,
-		Denied:           r.results.rejectedReorders,
-		Missed:           r.rollout.Misses(),
+		Rejected:         r.results.rejectedReorders,
+		OffPlan:          r.rollout.Misses(),
 		Pending:          pending,
 		Batches:          batchProgress,
 		GiveBackCommands: r.giveBackCommands(),

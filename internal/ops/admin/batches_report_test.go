@@ -18,8 +18,8 @@ func outcomeOfElection(
 	tp model.TopicPartition, strategy model.Strategy, response model.KafkaError, after *model.View,
 ) ElectionOutcome {
 	run := &batchRun{
-		rollout:         leaders.NewRollout("", nil), // an empty one, which hasn't dropped any partition
-		electionResults: map[model.TopicPartition]model.ElectionResult{tp: {Error: response}},
+		rollout:           leaders.NewRollout("", nil), // an empty one, which hasn't dropped any partition
+		electionResponses: map[model.TopicPartition]model.ElectionResult{tp: {Error: response}},
 	}
 	unchanged := after.Assignment(tp).Replicas // an election doesn't reorder them
 	election := &command.LeaderChange{TopicPartition: tp, From: unchanged, To: unchanged, Election: strategy}

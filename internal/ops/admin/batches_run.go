@@ -31,10 +31,10 @@ type batchRun struct {
 	workCtx context.Context // cancelled a grace period later, to give up on the current batch; set by run
 
 	// The progress so far.
-	rollout         *leaders.Rollout                              // the current batch and each partition's result
-	wrote           bool                                          // at least one step has been written or sent
-	electionResults map[model.TopicPartition]model.ElectionResult // the controller's responses in this batch, if any
-	results         batchRunResults
+	rollout           *leaders.Rollout                              // the current batch and each partition's result
+	wrote             bool                                          // at least one step has been written or sent
+	electionResponses map[model.TopicPartition]model.ElectionResult // the controller's responses in this batch, if any
+	results           batchRunResults
 
 	health healthCheck
 }
@@ -42,17 +42,17 @@ type batchRun struct {
 // errInterrupted means that the operator has stopped the run between two batches.
 var errInterrupted = errors.New("interrupted")
 
-// newRun returns a run of the operation's batches. Cancelling stopCtx stops it after the current batch.
-func (c *Operation) newRun(stopCtx context.Context, opt RunOptions) *batchRun {
-	rollout := leaders.NewRollout(c.plan.What, c.plan.batches.list)
-	rollout.OnlyElects = isPlainElection(c.plan.Leaders)
+// newBatchRun returns a run of the operation's batches. Cancelling stopCtx stops it after the current batch.
+func (op *Operation) newBatchRun(stopCtx context.Context, opt RunOptions) *batchRun {
+	rollout := leaders.NewRollout(op.plan.What, op.plan.batches.list)
+	rollout.OnlyElects = isPlainElection(op.plan.Leaders)
 
-	shared := c.admin.Planner
+	shared := op.admin.Planner
 	return &batchRun{
-		batches: c.plan.batches,
-		admin:   c.admin,
-		planner: &Planner{Source: shared.Source, Name: shared.Name, Settings: shared.Settings, queried: shared.queried},
-		plan:    c.plan,
+		batches: op.plan.batches,
+		admin:   op.admin,
+		planner: &Planner{Znodes: shared.Znodes, ClusterName: shared.ClusterName, Settings: shared.Settings, queriedCluster: shared.queriedCluster},
+		plan:    op.plan,
 		opt:     opt,
 		stopCtx: stopCtx,
 		rollout: rollout,

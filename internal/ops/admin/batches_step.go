@@ -33,7 +33,7 @@ const (
 // runBatch reorders the replicas of the rollout's current batch and elects its leaders. It returns the state
 // of the batch's partitions afterwards.
 func (r *batchRun) runBatch(batch []command.LeaderChange) (*model.View, error) {
-	r.electionResults = map[model.TopicPartition]model.ElectionResult{}
+	r.electionResponses = map[model.TopicPartition]model.ElectionResult{}
 	if err := r.checkNewLeaders(batch); err != nil {
 		return nil, err
 	}
@@ -179,7 +179,7 @@ func (r *batchRun) sendElectionRequest(strategy model.Strategy, partitions []mod
 	results, err := r.admin.electLeaders(r.workCtx, electionRequest(strategy, partitions))
 	var failures []string
 	for _, result := range results {
-		r.electionResults[result.TopicPartition] = result
+		r.electionResponses[result.TopicPartition] = result
 		if result.Error != model.ErrNone {
 			failures = append(failures, result.TopicPartition.String()+" "+result.Error.String())
 		}
@@ -199,7 +199,7 @@ func (r *batchRun) sendStep(d *draft, sendRequest func() (string, error)) error 
 		return err
 	}
 
-	d.plan.isLaterStep = r.wrote
+	d.plan.isPartlyWritten = r.wrote
 	op := &Operation{admin: r.admin, plan: d.plan}
 	if r.batches.via == viaZooKeeper {
 		d.requireSameEpoch()

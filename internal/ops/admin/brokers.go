@@ -17,7 +17,7 @@ import (
 // holds the checks and warnings that use their responses. Without responses, a check passes.
 
 // hasBrokerResponses reports whether the current plan can use the brokers' responses, which are in p.queried.
-func (p *Planner) hasBrokerResponses() bool { return p.queried != nil }
+func (p *Planner) hasBrokerResponses() bool { return p.queriedCluster != nil }
 
 // allBrokerQueriesFailed reports whether kstate has tried to query the brokers, and learned nothing from any.
 func (p *Planner) allBrokerQueriesFailed() bool { return p.queryFailure.Total }
@@ -27,7 +27,7 @@ func (p *Planner) brokerResponses() state.BrokerAnswers {
 	if !p.hasBrokerResponses() {
 		return state.BrokerAnswers{}
 	}
-	return p.queried.BrokerAnswers()
+	return p.queriedCluster.BrokerAnswers()
 }
 
 // warnOfUnhealthyBrokers warns of the brokers that couldn't be queried, and of those that would fail to do
@@ -42,7 +42,7 @@ func (d *draft) warnOfUnhealthyBrokers() {
 	}
 
 	for _, id := range p.brokerResponses().IDs() {
-		d.warnIfBrokerUnhealthy(p.queried, id)
+		d.warnIfBrokerUnhealthy(p.queriedCluster, id)
 	}
 }
 
@@ -65,10 +65,10 @@ var ErrBrokersUnchecked = errors.New("the brokers could not be queried, so a hun
 
 // checkBrokersWereQueried returns an error if the plan chooses leaders or replicas although no broker has
 // responded. It allows other changes, because they may be needed to repair a cluster whose brokers all hang.
-func (c *Operation) checkBrokersWereQueried() error {
-	reassignment := &c.plan.reassignment
+func (op *Operation) checkBrokersWereQueried() error {
+	reassignment := &op.plan.reassignment
 	choosesReplicas := len(reassignment.partitions) > 0 && !reassignment.onlyCancels
-	if (choosesReplicas || c.plan.changesLeaders()) && c.admin.Planner.allBrokerQueriesFailed() {
+	if (choosesReplicas || op.plan.changesLeaders()) && op.admin.Planner.allBrokerQueriesFailed() {
 		return source.Unknown(fmt.Errorf("nothing was written: %w", ErrBrokersUnchecked))
 	}
 	return nil
@@ -92,12 +92,12 @@ func (d *draft) leaderObjection(tp model.TopicPartition, broker int32) string {
 	if !d.planner.hasBrokerResponses() {
 		return ""
 	}
-	return d.planner.queried.ReplicaMayLead(tp, broker).Objection()
+	return d.planner.queriedCluster.ReplicaMayLead(tp, broker).Objection()
 }
 
-// addNoteOnUncheckedLeaders notes that the new leaders are unchecked, if kstate didn't try to query the brokers.
+// addNoteIfBrokersNotQueried notes that the new leaders are unchecked, if kstate didn't try to query the brokers.
 // If it tried and failed, warnOfUnhealthyBrokers says so.
-func (d *draft) addNoteOnUncheckedLeaders() {
+func (d *draft) addNoteIfBrokersNotQueried() {
 	triedToQuery := d.planner.hasBrokerResponses() || d.planner.allBrokerQueriesFailed()
 	if !triedToQuery {
 		d.addNote("ZooKeeper does not show whether the new leaders can lead; %s", state.NotAsked)

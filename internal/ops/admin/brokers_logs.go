@@ -17,10 +17,10 @@ import (
 // describeUncleanLoss describes what an unclean election will lose. It returns "" if the election is clean, or
 // if the brokers' responses don't show the loss.
 func (d *draft) describeUncleanLoss(election *model.PreviewResult) string {
-	if d.planner.queried == nil || !election.Verdict.Unclean {
+	if d.planner.queriedCluster == nil || !election.Verdict.Unclean {
 		return ""
 	}
-	if comparison, known := d.planner.queried.LongestLog(election.TopicPartition, election.Verdict.Leader); known {
+	if comparison, known := d.planner.queriedCluster.LongestLog(election.TopicPartition, election.Verdict.Leader); known {
 		return comparison.String()
 	}
 	return ""
@@ -29,7 +29,7 @@ func (d *draft) describeUncleanLoss(election *model.PreviewResult) string {
 // warnOfBetterLogs warns of unclean elections that pass over a replica which would lose fewer records.
 // The warning lists their partitions, but compares the logs and gives a command only for the first.
 func (d *draft) warnOfBetterLogs(changes []command.LeaderChange) {
-	cluster := d.planner.queried
+	cluster := d.planner.queriedCluster
 	if cluster == nil {
 		return
 	}
@@ -80,7 +80,7 @@ func (d *draft) warnOfOldLogs(topic string) {
 // The size may change between the confirmation and the write (whatChanged ignores it), so a topic that
 // keeps growing can still be deleted.
 func (d *draft) describeErasedData(topic string, czxid int64) {
-	cluster := d.planner.queried
+	cluster := d.planner.queriedCluster
 	if cluster == nil {
 		return
 	}

@@ -91,7 +91,7 @@ func (d *draft) checkDeletionRequested(topic string, request model.Znode) bool {
 	}
 
 	brokersResponded := d.planner.hasBrokerResponses()
-	if brokersResponded && d.planner.queried.HalfDeleted()[topic] == state.Yes {
+	if brokersResponded && d.planner.queriedCluster.HalfDeleted()[topic] == state.Yes {
 		d.pass(precondition, "%s does not exist, but the live brokers have deleted their logs", request.Path)
 		return true
 	}
@@ -140,9 +140,9 @@ func (d *draft) checkNotAlreadyCancelled() {
 // followCancellation makes the plan wait for the failover, and then check that the topics have survived.
 func (p *Plan) followCancellation(topics []string, failover Follower) {
 	for _, topic := range topics {
-		p.Watch = append(p.Watch, znode.TopicPath(topic))
+		p.WatchedSubtrees = append(p.WatchedSubtrees, znode.TopicPath(topic))
 	}
-	p.newFollower = func() Follower {
+	p.followerFactory = func() Follower {
 		return &cancelDeletionFollower{failover: failover, topics: topics, czxids: p.effects.topics}
 	}
 }
@@ -173,5 +173,5 @@ func (f *cancelDeletionFollower) Poll(cluster *state.Cluster, now time.Time) Pro
 
 	status := fmt.Sprintf("%s, but the old controller has finished the deletion of %s",
 		failover.Text, strings.Join(deleted, ", "))
-	return Progress{State: "partly", Result: Partly, Text: status}
+	return Progress{State: "partly", Result: PartlyDone, Text: status}
 }

@@ -89,7 +89,7 @@ func (r *topicRemains) addOffline(c state.Cancellation) {
 // brokersWithoutLog returns the live brokers that count as having deleted their logs for tp.
 func (d *draft) brokersWithoutLog(tp model.TopicPartition, live []int32) []int32 {
 	if d.planner.hasBrokerResponses() { // they show which brokers may still have the log
-		return model.Without(live, d.planner.queried.LiveHolders(tp))
+		return model.Without(live, d.planner.queriedCluster.LiveHolders(tp))
 	}
 	if d.mayBeHalfDeleted(tp.Topic) {
 		return nil // any of them may have come up after the deletion was interrupted, and kept its log

@@ -16,7 +16,7 @@ func (d *draft) rescueOfLastCopies(topics []string) (rescue finding.Remedy, need
 		return finding.Remedy{}, false
 	}
 
-	cluster := d.planner.queried
+	cluster := d.planner.queriedCluster
 	knownTopics := slices.DeleteFunc(slices.Clone(topics), func(topic string) bool {
 		return !cluster.View().KnowsTopic(topic)
 	})

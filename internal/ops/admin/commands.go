@@ -161,15 +161,15 @@ func (a *Administrator) uncleanElectionOperation(scope electionScope) (*Operatio
 		return nil, errors.New("an unclean election applies to a partition, a topic or all partitions, not to a broker")
 	}
 
-	a.awaitRecentRequests() // the controller may still be handling the last request of an interrupted run
-	return a.prepareRequest(func(p *Planner, via string) (*Plan, error) {
+	a.awaitRecentRequestZnodes() // the controller may still be handling the last request of an interrupted run
+	return a.prepareRouted(func(p *Planner, via string) (*Plan, error) {
 		return p.electInScope(model.OfflineUncleanStrategy, scope, via)
 	})
 }
 
 // electionScopeOf returns the partitions that an election command selects.
 func electionScopeOf(c command.RunElection) electionScope {
-	scope := electionScope{broker: model.NoBroker, onlyOffline: c.Scope.OnlyOffline, kafkasChoice: c.KafkasChoice}
+	scope := electionScope{broker: model.NoBroker, onlyOffline: c.Scope.OnlyOffline, acceptsKafkasLeader: c.KafkasChoice}
 	switch subject := c.Scope.Subject; subject.Kind {
 	case model.TopicSubject:
 		scope.topic = subject.Topic

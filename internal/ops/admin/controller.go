@@ -20,7 +20,7 @@ func (p *Planner) MoveController() (*Plan, error) {
 	}
 
 	if follower, planned := d.planControllerElection(); planned {
-		d.plan.newFollower = func() Follower { return follower }
+		d.plan.followerFactory = func() Follower { return follower }
 	}
 	d.plan.failover.kind = brokerElection // as opposed to a takeover by kstate's own controller
 	d.plan.Outcome = describeSuccessor(d.brokers())

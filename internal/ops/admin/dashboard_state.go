@@ -36,7 +36,7 @@ func (a *Administrator) recordUnfinishedOperations() {
 
 // statusAtExit describes, for the audit log, an operation that is unfinished when kstate exits.
 func statusAtExit(op *Operation) string {
-	abandonment := op.abandonment.Load()
+	abandonment := op.withdrawalAttempt.Load()
 	if abandonment == nil {
 		return "kstate was stopped before the change finished; the request remains in effect"
 	}

@@ -43,7 +43,7 @@ func (d *draft) finish() (*Plan, error) {
 	p := d.plan
 	isRefused := p.Refused() != ""
 	hasNothingToDo := p.Nothing != ""
-	hasWorkToFollow := p.newFollower != nil
+	hasWorkToFollow := p.followerFactory != nil
 	if isRefused || (hasNothingToDo && !hasWorkToFollow) {
 		p.clearActions()
 	}

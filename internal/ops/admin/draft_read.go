@@ -80,10 +80,10 @@ func (d *draft) readOps(ops ...model.Op) []model.OpResult {
 // doWithProgress passes a call to the Source, and doesn't record a failure in d.err. If the Source
 // is a connection to ZooKeeper, it also updates the progress display.
 func (d *draft) doWithProgress(c *model.Call) model.Result {
-	if conn, ok := d.planner.Source.(*zkwatch.Conn); ok && d.readProgress != nil {
+	if conn, ok := d.planner.Znodes.(*zkwatch.Conn); ok && d.readProgress != nil {
 		return conn.DoCounting(c, d.readProgress.Add)
 	}
-	return d.planner.Source.Do(c)
+	return d.planner.Znodes.Do(c)
 }
 
 // brokers returns the live brokers, sorted by ID. A broker whose registration is invalid has no rack.
@@ -197,8 +197,8 @@ func (d *draft) checkNotBeingDeleted(topic string) bool {
 // releases returns the range of Kafka releases that the brokers may run. Unless the brokers were
 // queried, it infers the range from the formats of some znodes.
 func (d *draft) releases() model.ReleaseRange {
-	if d.planner.queried != nil {
-		return d.planner.queried.Releases()
+	if d.planner.queriedCluster != nil {
+		return d.planner.queriedCluster.Releases()
 	}
 
 	paths := []string{znode.ControllerPath, znode.FeaturePath}
@@ -208,7 +208,7 @@ func (d *draft) releases() model.ReleaseRange {
 	paths = append(paths, d.sampleTopicPaths()...)
 
 	// A znode that can't be read only leaves the range wider, so it must not fail the plan.
-	znodes, _ := model.ReadZnodes(d.planner.Source.Do, "plan", paths...)
+	znodes, _ := model.ReadZnodes(d.planner.Znodes.Do, "plan", paths...)
 	dataByPath := map[string][]byte{}
 	for _, z := range znodes {
 		if !z.Missing {
@@ -229,7 +229,7 @@ func (d *draft) readACL(path string) []zkwatch.Grant {
 		return grants
 	}
 
-	grants, err := d.planner.Source.Grants(context.Background(), path)
+	grants, err := d.planner.Znodes.Grants(context.Background(), path)
 	if err != nil {
 		d.err = &ReadError{Path: path, Code: model.CodeConnectionLoss}
 	}

@@ -77,7 +77,7 @@ func (p *Plan) simulateDrop(ctx context.Context, before decodedSnapshot) error {
 
 	// The simulation runs once for each guess at the unknown broker settings. It needs no connection.
 	unconnected := &Administrator{Ctx: ctx}
-	return simulateUnknownSettings(p, before, unconnected.simulate)
+	return runAllTrials(p, before, unconnected.simulate)
 }
 
 // undoDeletionsIn undoes the topic deletions of w in snap. A simulation that saw the znodes of a

@@ -95,8 +95,8 @@ func (s *countingSource) Do(call *model.Call) model.Result {
 func TestElectionRoundTripsDoNotGrowWithTopics(t *testing.T) {
 	roundTrips := func(changes ...znodes) int {
 		planner := newPlanner(testCluster(changes...))
-		source := &countingSource{Source: planner.Source}
-		planner.Source = source
+		source := &countingSource{Source: planner.Znodes}
+		planner.Znodes = source
 		mustPlanAccepted(t, planner, planElection(""))
 		return source.calls
 	}

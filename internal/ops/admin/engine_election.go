@@ -53,7 +53,7 @@ func (p *Planner) planEngineElection(strategy model.Strategy, scope electionScop
 	d.plan.Topics = topicsOf(partitions)
 
 	d.plan.Follow = "the leaders" // what kstate will watch afterwards
-	d.plan.newFollower = func() Follower { return &engineElectionFollower{changes: changes} }
+	d.plan.followerFactory = func() Follower { return &engineElectionFollower{changes: changes} }
 	return d.finish()
 }
 
@@ -63,7 +63,7 @@ func (d *draft) engineElectionChanges(
 ) []command.LeaderChange {
 	// Accept the leaders that Kafka's algorithm picks. To get others, kstate would have to reorder the
 	// replicas first, which a single request can't do.
-	scope.kafkasChoice = true
+	scope.acceptsKafkasLeader = true
 
 	forecast := d.forecastElections(cluster, strategy, scope)
 	d.addElectionForecast(cluster.View, forecast)
@@ -112,5 +112,5 @@ func (f *engineElectionFollower) Poll(s *state.Cluster, now time.Time) Progress 
 		return Progress{State: stateRunning, Text: summary}
 	}
 	names := text.FirstOf(missed, maxListed, ", ")
-	return Progress{State: statePartly, Result: Partly, Text: fmt.Sprintf("%s; not %s", summary, names)}
+	return Progress{State: statePartly, Result: PartlyDone, Text: fmt.Sprintf("%s; not %s", summary, names)}
 }

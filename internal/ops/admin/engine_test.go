@@ -118,7 +118,7 @@ func TestAbandonmentEndsChangeOnlyOnceConfirmed(t *testing.T) {
 	const stopsBatches = false
 	for _, confirmed := range []bool{true, false} {
 		abandonment := new(Administrator).Abandon(model.Withdrawal{}, stopsBatches)
-		if progress := abandonment.progress(); progress.Result != Open {
+		if progress := abandonment.progress(); progress.Result != Ongoing {
 			t.Errorf("before Settle: got %+v, want the change to be open", progress)
 		}
 
@@ -136,7 +136,7 @@ func TestAbandonedDeletionWithoutMarkerIsNotWithdrawn(t *testing.T) {
 	const stopsBatches = false
 	abandonment := new(Administrator).Abandon(model.Withdrawal{}, stopsBatches)
 	deletion := &Operation{markerIsUnwritten: true}
-	deletion.abandonment.Store(abandonment)
+	deletion.withdrawalAttempt.Store(abandonment)
 
 	if got, want := deletion.withdrawalProgress().State, "held"; got != want {
 		t.Errorf("before Settle: got %q, want it to stay %q", got, want)

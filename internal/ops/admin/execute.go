@@ -78,7 +78,7 @@ func tryTransaction(ctx context.Context, conn *zkwatch.Conn, p *Plan, ops []mode
 	}
 
 	call := &model.Call{Purpose: p.What, Ops: ops, Atomic: len(ops) > 1}
-	result, err := conn.DoCopyingACLs(ctx, call, p.ACLs)
+	result, err := conn.DoCopyingACLs(ctx, call, p.ACLSources)
 	if denied, ok := errors.AsType[*zkwatch.PathError](err); ok && denied.Code == model.CodeNoAuth {
 		// A new znode is to copy an ACL that kstate isn't allowed to read.
 		return &WriteError{Op: writes[0], Code: denied.Code, Why: p.explainNoAuth(conn, writes[0])}, nil

@@ -88,7 +88,7 @@ func (p *Plan) explainFailedOp(conn *zkwatch.Conn, op model.Op, code model.Code)
 
 // notWrittenClause returns a clause that says what is in the cluster after the plan has certainly failed.
 func (p *Plan) notWrittenClause() string {
-	if p.isLaterStep {
+	if p.isPartlyWritten {
 		return "this step was not written, but the earlier ones were"
 	}
 	return "nothing was written"

@@ -22,10 +22,10 @@ import (
 type failoverKind uint8
 
 const (
-	noFailover     failoverKind = iota // the plan has another purpose, even if it causes a failover
-	brokerElection                     // /controller is deleted, and the brokers elect a controller
-	engineTakeover                     // kstate's own controller (the engine) replaces the current one
-	droppedStep                        // the paused engine skips its pending step and starts a new term (see PlanDrop)
+	noIntendedFailover failoverKind = iota // the plan has another purpose, even if it causes a failover
+	brokerElection                         // /controller is deleted, and the brokers elect a controller
+	engineTakeover                         // kstate's own controller (the engine) replaces the current one
+	droppedStep                            // the paused engine skips its pending step and starts a new term (see PlanDrop)
 )
 
 // failoverDetails describes the failover of a plan.

@@ -59,7 +59,7 @@ func (a *Administrator) planForFallback(p *Planner, makePlan routedPlanFunc, cha
 	if err != nil {
 		return nil, err
 	}
-	plan.usesFallback = true
+	plan.usesFallbackClient = true
 	routineNote := fmt.Sprintf("the request will go through the brokers that kstate is querying: %s", fallback.Via)
 	plan.Routine = append(plan.Routine, routineNote)
 	return plan, nil

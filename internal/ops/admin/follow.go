@@ -24,10 +24,10 @@ type Follower interface {
 type Result uint8
 
 const (
-	Open    Result = iota // the change hasn't ended yet
-	Done                  // it ended as requested
-	Partly                // only some of it was done
-	Refused               // the controller did not do it, or somebody undid it
+	Ongoing    Result = iota // the change hasn't ended yet
+	Done                     // it ended as requested
+	PartlyDone               // only some of it was done
+	Refused                  // the controller did not do it, or somebody undid it
 )
 
 // The usual values of Progress.State.
@@ -55,8 +55,8 @@ type Progress struct {
 	Batches           *command.BatchProgress  // nil unless the change runs in batches
 	hasSeveralBatches bool                    // not counting the first ones, which only test the new leaders
 	Elections         []ElectionOutcome       // per-partition results of the finished elections
-	Denied            []client.ReassignResult // partitions whose reorder the controller rejected
-	Missed            []leaders.Miss          // partitions that didn't end up as planned
+	Rejected          []client.ReassignResult // partitions whose reorder the controller rejected
+	OffPlan           []leaders.Miss          // partitions that didn't end up as planned
 	Pending           []model.TopicPartition  // partitions that were unfinished when the batches ended
 
 	// If a new leader doesn't serve its partitions, the operator can give them to another broker with these
@@ -74,7 +74,7 @@ func (p *Progress) IsRoutine() bool {
 // IsFailure reports whether p is the last update on a change that has failed. Operation.Run then returns
 // an error that includes p.Text, so the caller needn't show both.
 func (p *Progress) IsFailure() bool {
-	if p.hasEnded() {
+	if p.hasResult() {
 		return p.Result != Done
 	}
 
@@ -83,8 +83,8 @@ func (p *Progress) IsFailure() bool {
 	return batchesStopped && p.State != stateRequested
 }
 
-// hasEnded reports whether it is known how the change ended. The receiver may be nil.
-func (p *Progress) hasEnded() bool { return p != nil && p.Result != Open }
+// hasResult reports whether it is known how the change ended. The receiver may be nil.
+func (p *Progress) hasResult() bool { return p != nil && p.Result != Ongoing }
 
 // summary returns the state and the text as one line.
 func (p *Progress) summary() string { return p.State + ": " + p.Text }

@@ -149,7 +149,7 @@ func TestFollowerHandlesChangeThatEndsBeforeFirstPoll(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			follower := mustPlanAccepted(t, newPlanner(testCluster()), tt.change).Follower()
+			follower := mustPlanAccepted(t, newPlanner(testCluster()), tt.change).NewFollower()
 			cluster := clusterOf(testCluster())
 
 			for i, poll := range tt.polls {
@@ -162,7 +162,7 @@ func TestFollowerHandlesChangeThatEndsBeforeFirstPoll(t *testing.T) {
 					t.Errorf("poll %d: got %q, want the prefix %q", i, got, poll.want)
 				}
 				isLastPoll := i == len(tt.polls)-1
-				if ended := progress.Result != Open; ended != isLastPoll {
+				if ended := progress.Result != Ongoing; ended != isLastPoll {
 					t.Errorf("poll %d: ended = %t, want %t", i, ended, isLastPoll)
 				}
 			}

@@ -131,7 +131,7 @@ func (f *reassignmentFollower) progressAfterDroppedRequest(v *model.View, counts
 		return Progress{State: stateRefused, Result: Refused, Text: why}
 	}
 	summary := f.summary(counts.onTarget)
-	return Progress{State: statePartly, Result: Partly, Text: fmt.Sprintf("%s; %s", summary, example)}
+	return Progress{State: statePartly, Result: PartlyDone, Text: fmt.Sprintf("%s; %s", summary, example)}
 }
 
 // describeOffTargetPartition describes the last partition that was deleted, or else the first that isn't on target.
@@ -177,7 +177,7 @@ func (f *reassignmentFollower) progressAfterMoves(v *model.View, now time.Time) 
 	names := text.FirstOf(offline, maxListed, ", ")
 	whyArgs := finding.WhyArguments(model.PartitionAsSubject(offline[0]))
 	problem := fmt.Sprintf("%s, but there is no leader for %s. See: kstate why %s", summary, names, whyArgs)
-	return Progress{State: statePartly, Result: Partly, Text: problem}
+	return Progress{State: statePartly, Result: PartlyDone, Text: problem}
 }
 
 // mayStillBeRequested reports whether the request znode names one of f's partitions, or can't be decoded.

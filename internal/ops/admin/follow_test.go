@@ -40,7 +40,7 @@ func TestReassignmentFollower(t *testing.T) {
 				pollAt(99 * time.Second),
 			},
 			wantState:  "running",
-			wantResult: Open,
+			wantResult: Ongoing,
 		},
 		{
 			name:     "finished",
@@ -76,14 +76,14 @@ func TestReassignmentFollower(t *testing.T) {
 			follower:   follow(moveTo("t-0", 2, 3), moveTo("t-1", 2, 3)),
 			steps:      requestDropped,
 			wantState:  "partly",
-			wantResult: Partly,
+			wantResult: PartlyDone,
 		},
 	})
 }
 
 func TestReassignmentIsRunningOncePartitionHasMoved(t *testing.T) {
 	moves := []znode.PartitionReassignment{moveTo("t-0", 1), moveTo("t-1", 2, 3)} // t-1 is already there
-	follower := mustPlanAccepted(t, newPlanner(testCluster()), planReassignment(moves...)).Follower()
+	follower := mustPlanAccepted(t, newPlanner(testCluster()), planReassignment(moves...)).NewFollower()
 	cluster := clusterOf(testCluster())
 
 	applyZnode(cluster, znode.ReassignPartitionsPath, string(znode.EncodeReassignPartitions(moves)), testCzxid+1)
@@ -103,13 +103,13 @@ func TestNewPartitionsFollower(t *testing.T) {
 			name:       "topic not visible yet",
 			follower:   &newPartitionsFollower{topic: "new", to: 1},
 			wantState:  "queued",
-			wantResult: Open,
+			wantResult: Ongoing,
 		},
 		{
 			name:       "partition 2 has no leader yet",
 			follower:   &newPartitionsFollower{topic: "t", from: 1, to: 3},
 			wantState:  "running",
-			wantResult: Open,
+			wantResult: Ongoing,
 		},
 		{
 			name:       "all partitions have leaders",
@@ -133,14 +133,14 @@ func TestControllerMoveFollower(t *testing.T) {
 			name:       "old controller still visible",
 			follower:   &controllerMoveFollower{oldID: 1, oldEpoch: 7},
 			wantState:  "running",
-			wantResult: Open,
+			wantResult: Ongoing,
 		},
 		{
 			name:       "no controller yet",
 			follower:   &controllerMoveFollower{oldID: 1, oldEpoch: 7},
 			steps:      []followerStep{deleteAt(0, "/controller")},
 			wantState:  "running",
-			wantResult: Open,
+			wantResult: Ongoing,
 		},
 		{
 			name:     "new controller",
@@ -163,7 +163,7 @@ func TestDeletionFollower(t *testing.T) {
 			name:       "marker not visible yet",
 			follower:   newFollower(),
 			wantState:  "queued",
-			wantResult: Open,
+			wantResult: Ongoing,
 		},
 		{
 			name:     "finished",
@@ -191,7 +191,7 @@ func TestDeletionFollower(t *testing.T) {
 				deleteAt(time.Millisecond, "/brokers/ids/1"),
 			},
 			wantState:  "waiting",
-			wantResult: Open,
+			wantResult: Ongoing,
 		},
 		{
 			name:     "marker dropped",
@@ -241,7 +241,7 @@ func TestWatcherFollowsDeletionToItsEnd(t *testing.T) {
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
 	defer cancel()
-	end, err := watcher.Follow(plan.Follower(), ctx.Done(), report)
+	end, err := watcher.Follow(plan.NewFollower(), ctx.Done(), report)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -88,13 +88,15 @@ func planReassignment(moves ...znode.PartitionReassignment) PlanFunc {
 
 // planReassignmentRequest plans to send an AlterPartitionReassignments request.
 func planReassignmentRequest(moves ...znode.PartitionReassignment) PlanFunc {
-	return func(p *Planner) (*Plan, error) { return p.AskReassignment(Targets(moves, false), byRequest) }
+	return func(p *Planner) (*Plan, error) {
+		return p.ReassignByRequest(ReassignmentEntries(moves, false), byRequest)
+	}
 }
 
 // planCancelReassignment plans to send a request that cancels the reassignment of a partition.
 func planCancelReassignment(partition string) PlanFunc {
-	targets := Targets([]znode.PartitionReassignment{moveTo(partition)}, true)
-	return func(p *Planner) (*Plan, error) { return p.AskReassignment(targets, byRequest) }
+	targets := ReassignmentEntries([]znode.PartitionReassignment{moveTo(partition)}, true)
+	return func(p *Planner) (*Plan, error) { return p.ReassignByRequest(targets, byRequest) }
 }
 
 func planRepair(goal placement.Goal) PlanFunc {
@@ -123,7 +125,7 @@ func fixedTopicID() model.Uuid { return model.Uuid{15: 9} }
 func newPlanner(tree *state.File) *Planner { return newPlannerWith(tree, Settings{}) }
 
 func newPlannerWith(tree *state.File, settings Settings) *Planner {
-	return &Planner{Source: NewSnapshotSource(tree.Snapshot()), Name: "a tree", Settings: settings, NewUUID: fixedTopicID}
+	return &Planner{Znodes: NewSnapshotSource(tree.Snapshot()), ClusterName: "a tree", Settings: settings, NewUUID: fixedTopicID}
 }
 
 // serverProperties returns the settings from a server.properties that sets one config. Messages call
@@ -154,7 +156,7 @@ func mustPlanAccepted(t *testing.T, planner *Planner, change PlanFunc) *Plan {
 
 // newOfflineAdmin returns an Administrator that works on a snapshot instead of a live cluster.
 func newOfflineAdmin(t *testing.T, snap *state.Snapshot) *Administrator {
-	return &Administrator{Ctx: t.Context(), SavedSnapshot: snap, Planner: &Planner{Source: NewSnapshotSource(snap), Name: "a tree"}}
+	return &Administrator{Ctx: t.Context(), SavedSnapshot: snap, Planner: &Planner{Znodes: NewSnapshotSource(snap), ClusterName: "a tree"}}
 }
 
 // prepare plans a change and runs its preflight. The plan may be refused.

@@ -108,10 +108,10 @@ func afterTopicCreation(snap *state.Snapshot) *state.Snapshot {
 // brokers about all topics, or because the plan is for a saved snapshot.
 func (a *Administrator) wholeClusterInMemory() (whole decodedSnapshot, ok bool) {
 	planner := a.Planner
-	queriedAllTopics := planner.queried != nil && !planner.omitsTopics()
+	queriedAllTopics := planner.queriedCluster != nil && !planner.omitsTopics()
 	switch {
 	case queriedAllTopics:
-		return decodedSnapshot{snap: planner.queriedSnapshot, cluster: planner.queried}, true
+		return decodedSnapshot{snap: planner.queriedSnapshot, cluster: planner.queriedCluster}, true
 	case a.SavedSnapshot != nil:
 		return decodeSnapshot(a.Ctx, a.SavedSnapshot), true
 	default:

@@ -36,9 +36,9 @@ func afterRemovedRequest(t0State string) *state.Snapshot {
 // Once t is deleted, its last copy must not stop the deletion of the next topic.
 func TestRoundThatShowsALastCopyIsNotShared(t *testing.T) {
 	resultOf := func(snap *state.Snapshot) queryResult {
-		return queryResult{queried: state.ClusterOf(snap), queriedSnapshot: snap}
+		return queryResult{queriedCluster: state.ClusterOf(snap), queriedSnapshot: snap}
 	}
-	round := &SharedRound{MaxAge: time.Hour}
+	round := &SharedQueryRound{MaxAge: time.Hour}
 
 	round.saveIfShareable(resultOf(testCluster().Snapshot()))
 	if !round.isUsable() {

@@ -79,7 +79,7 @@ func (d *draft) electionResultText(r *model.PreviewResult) string {
 	from := model.LeaderName(r.OldLeader)
 	to := r.Verdict.Leader
 	allowsUnclean := r.Verdict.Strategy == model.OfflineUncleanStrategy
-	brokersWereQueried := d.planner.queried != nil
+	brokersWereQueried := d.planner.queriedCluster != nil
 
 	switch {
 	case r.Error != model.ErrNone:

@@ -66,7 +66,7 @@ func (d *draft) chooseLeaders(
 ) (leaderPlan *command.LeaderPlan, kept []model.PreviewResult) {
 	// In an unclean election, another replica may have more records than the one that Kafka would elect.
 	var betterLeaders map[model.TopicPartition]int32
-	if !scope.kafkasChoice {
+	if !scope.acceptsKafkasLeader {
 		betterLeaders = cluster.BetterLeaders(elections)
 	}
 
@@ -106,7 +106,7 @@ func (d *draft) addElectionForecast(v *model.View, f *electionForecast) {
 		d.addNote("%s", &command.LeaderSkip{Why: leaders.BeingMoved, Partitions: f.moving})
 	}
 	if len(f.elections) > 0 || len(f.leaderPlan.Skips) > 0 {
-		d.addNoteOnUncheckedLeaders()
+		d.addNoteIfBrokersNotQueried()
 	}
 	d.warnOrRefuseSkippedElections(f)
 

@@ -75,7 +75,7 @@ func (d *draft) planLeaderChanges(
 		d.plan.Instead = describeLosslessAlternative(cluster.View, leaderPlan)
 		d.requireRequestForUncleanMove(cmd, via)
 	}
-	d.addNoteOnUncheckedLeaders()
+	d.addNoteIfBrokersNotQueried()
 
 	// After the last batch, the run reads the cluster again to see whether any change is still needed.
 	findRemaining := func(later *draft) (*model.View, *command.LeaderPlan) {

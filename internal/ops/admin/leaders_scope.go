@@ -21,8 +21,8 @@ type electionScope struct {
 	broker int32 // selects the partitions with a replica on it; must be model.NoBroker for the other two ways
 
 	// Options.
-	onlyOffline  bool // an election in kstate's own controller leaves out the partitions that are online
-	kafkasChoice bool // an unclean election takes the replica that Kafka would, even if another has more records
+	onlyOffline         bool // an election in kstate's own controller leaves out the partitions that are online
+	acceptsKafkasLeader bool // an unclean election takes the replica that Kafka would, even if another has more records
 }
 
 func (s electionScope) isByList() bool   { return len(s.listed) > 0 }

@@ -72,7 +72,7 @@ func describeLostTopicIDs(topics []string) string {
 // checkCanRaiseEpoch checks that kstate can write a controller epoch above the highest one.
 func (d *draft) checkCanRaiseEpoch(highest int32) {
 	// Check the permission now, because a failure later would leave the cluster without a controller.
-	if _, isLive := d.planner.Source.(*zkwatch.Conn); isLive {
+	if _, isLive := d.planner.Znodes.(*zkwatch.Conn); isLive {
 		grants := d.readACL(znode.ControllerEpochPath)
 		if why := d.planner.Settings.explainDenial(grants, "write"); why != "" {
 			d.refuse("kstate may write to ZooKeeper", "%s", why)

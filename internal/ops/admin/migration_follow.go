@@ -16,8 +16,8 @@ import (
 // followRollback makes the plan wait for a controller whose epoch is above the given one.
 func (d *draft) followRollback(epoch int32) {
 	d.plan.Follow = "the cluster until a broker is the controller and every partition has a leader"
-	d.plan.Watch = []string{znode.TopicsPath}
-	d.plan.newFollower = func() Follower { return &rollbackFollower{epoch: epoch} }
+	d.plan.WatchedSubtrees = []string{znode.TopicsPath}
+	d.plan.followerFactory = func() Follower { return &rollbackFollower{epoch: epoch} }
 }
 
 // planNothingToRollBack completes a rollback plan that has nothing to write. An earlier rollback may not have taken

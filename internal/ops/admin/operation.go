@@ -31,7 +31,7 @@ type Operation struct {
 
 	// For a change that is sent to the controller.
 	callController func(context.Context) (string, error) // sends it, and summarizes the response
-	rejection      func() *Progress                      // see controllerRejection; may be nil
+	findRejection  func() *Progress                      // see controllerRejection; may be nil
 
 	// Set once the change has been written or sent.
 	follower      Follower        // reports the change's progress; nil if there is nothing to follow
@@ -40,7 +40,7 @@ type Operation struct {
 
 	// Only for the dashboard.
 	background        *backgroundRun              // the batch run started by Write, if any
-	abandonment       atomic.Pointer[Abandonment] // set if the operator stops the change partway
+	withdrawalAttempt atomic.Pointer[Abandonment] // set if the operator stops the change partway
 	markerIsUnwritten bool                        // a stepped deletion hasn't created its request znode yet
 }
 
@@ -50,10 +50,10 @@ func (op *Operation) Plan() *command.Plan { return &op.plan.Plan }
 // controllerRejection returns the change's final progress if the controller has rejected any part of the
 // request, and nil otherwise.
 func (op *Operation) controllerRejection() *Progress {
-	if op.rejection == nil {
+	if op.findRejection == nil {
 		return nil
 	}
-	return op.rejection()
+	return op.findRejection()
 }
 
 // StatusCommand returns a command line, without connection flags, that shows the change's current status.

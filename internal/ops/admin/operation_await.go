@@ -71,7 +71,7 @@ func (op *Operation) follow(opt *RunOptions, howStarted string) (*Progress, erro
 		return nil, source.Unknown(err)
 	case last.Result == Done:
 		return &last, nil
-	case last.hasEnded(): // the change was refused, or only partly done
+	case last.hasResult(): // the change was refused, or only partly done
 		return &last, errors.New(last.summary())
 	}
 

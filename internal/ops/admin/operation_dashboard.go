@@ -33,7 +33,7 @@ func (op *Operation) Write() (string, error) {
 	}
 
 	// A cancellation takes effect at once, so there is no need to wait before removing the throttle.
-	if op.plan.reassignment.onlyCancels && op.plan.throttle.cleansUp {
+	if op.plan.reassignment.onlyCancels && op.plan.throttle.promisesRemoval {
 		if removal := op.removeThrottle(); removal.Err != nil {
 			text = fmt.Sprintf("%s, but the throttle could not be removed: %v", text, removal.Err)
 		}
@@ -62,11 +62,11 @@ func (op *Operation) Poll(s *state.Cluster, now time.Time) (status string, line 
 
 	current := op.pollForDashboard(s, now)
 	line = command.PlanLine{At: now.UnixMilli(), Level: model.Info, Text: current.summary()}
-	if !current.hasEnded() {
+	if !current.hasResult() {
 		return current.State, line, false
 	}
 
-	if current.Result == Partly || current.Result == Refused {
+	if current.Result == PartlyDone || current.Result == Refused {
 		line.Level = model.Warn
 	}
 	op.admin.dashboard.unfinished.Delete(op)
@@ -82,7 +82,7 @@ func (op *Operation) pollForDashboard(s *state.Cluster, now time.Time) Progress 
 	if isDeletion := op.plan.Erases; isDeletion {
 		return op.pollDeletion(s, now)
 	}
-	if withdrawal := op.abandonment.Load().progress(); withdrawal != nil {
+	if withdrawal := op.withdrawalAttempt.Load().progress(); withdrawal != nil {
 		return *withdrawal
 	}
 	return op.follower.Poll(s, now)

@@ -34,13 +34,13 @@ func (op *Operation) pollDeletion(s *state.Cluster, now time.Time) Progress {
 // withdrawalProgress returns the progress of the operator's attempt to withdraw the deletion from
 // ZooKeeper. It returns nil if there is no such attempt, or if it has failed.
 func (op *Operation) withdrawalProgress() *Progress {
-	withdrawal := op.abandonment.Load().progress()
+	withdrawal := op.withdrawalAttempt.Load().progress()
 	if withdrawal == nil || !op.markerIsUnwritten {
 		return withdrawal
 	}
 
 	// An unwritten deletion has nothing in ZooKeeper, so don't speak of withdrawing it.
-	if !withdrawal.hasEnded() {
+	if !withdrawal.hasResult() {
 		return new(op.pausedDeletionProgress())
 	}
 	return new(neverWritten)
@@ -55,7 +55,7 @@ func (op *Operation) correctDeletionProgress(observed Progress) Progress {
 
 	// During a pause, the observed progress would blame the brokers for the delay.
 	isPaused := op.admin.PausedOrSlowed.Load()
-	if isPaused && !observed.hasEnded() {
+	if isPaused && !observed.hasResult() {
 		return op.pausedDeletionProgress()
 	}
 

@@ -171,7 +171,7 @@ func prepareRequest(t *testing.T, controller *fakeController) *operationRig {
 		}
 		return "", controller.err
 	}
-	rig.operation.rejection = func() *Progress { return controller.rejection }
+	rig.operation.findRejection = func() *Progress { return controller.rejection }
 	return rig
 }
 
@@ -276,7 +276,7 @@ func TestDrainWritesNothingIfOrderCannotBeSaved(t *testing.T) {
 	}
 
 	// Skip the confirmation and the recheck, and start with the first batch.
-	batches := rig.operation.newRun(t.Context(), rig.options)
+	batches := rig.operation.newBatchRun(t.Context(), rig.options)
 	_, err := batches.run()
 
 	checkError(t, err, "nothing was written because the previous order could not be saved")

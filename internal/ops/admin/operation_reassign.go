@@ -20,14 +20,14 @@ func (a *Administrator) Reassign(list []znode.PartitionReassignment) (*Operation
 // that, so it always takes a request.
 func (a *Administrator) Cancel(list []znode.PartitionReassignment) (*Operation, error) {
 	return a.prepareReassignment(withThrottle(func(p *Planner, via string) (*Plan, error) {
-		return p.AskReassignment(Targets(list, true /* cancel */), via)
+		return p.ReassignByRequest(ReassignmentEntries(list, true /* cancel */), via)
 	}))
 }
 
 // prepareReassignment prepares a reassignment or a cancellation. If the plan has an AlterPartitionReassignments
 // request, it also sets up the operation to send it.
 func (a *Administrator) prepareReassignment(makePlan routedPlanFunc) (*Operation, error) {
-	op, err := a.prepareRequest(makePlan)
+	op, err := a.prepareRouted(makePlan)
 	if err != nil {
 		return nil, err
 	}
@@ -51,7 +51,7 @@ func (op *Operation) useReassignmentRequest() {
 		response = newReassignmentResponse(request, results)
 		return response.summary(), err
 	}
-	op.rejection = func() *Progress { return response.rejectionProgress() }
+	op.findRejection = func() *Progress { return response.rejectionProgress() }
 }
 
 // A reassignmentResponse sums up the controller's response to an AlterPartitionReassignments request.
@@ -87,7 +87,7 @@ func (r *reassignmentResponse) rejectionProgress() *Progress {
 	text := fmt.Sprintf("%d of %d rejected, starting with %s: %s %s",
 		len(r.rejected), r.requestedCount, first.TopicPartition, first.Error, first.Message)
 	if len(r.rejected) == r.requestedCount {
-		return &Progress{State: "refused", Result: Refused, Text: text, Denied: r.rejected}
+		return &Progress{State: "refused", Result: Refused, Text: text, Rejected: r.rejected}
 	}
-	return &Progress{State: "partly", Result: Partly, Text: text, Denied: r.rejected}
+	return &Progress{State: "partly", Result: PartlyDone, Text: text, Rejected: r.rejected}
 }

@@ -47,8 +47,8 @@ func (a *Administrator) Restore(f *order.File) (*Operation, error) {
 
 // prepareLeaderChange prepares an election or a replica reorder, once any recent one has had time to finish.
 func (a *Administrator) prepareLeaderChange(makePlan routedPlanFunc) (*Operation, error) {
-	a.awaitRecentRequests()
-	return a.prepareRequest(makePlan)
+	a.awaitRecentRequestZnodes()
+	return a.prepareRouted(makePlan)
 }
 
 // via returns the name of the configured route, as a plan shows it to the operator: viaEngine, the addresses of the
@@ -63,16 +63,16 @@ func (a *Administrator) via() string {
 	return viaZooKeeper
 }
 
-// prepareRequest is like Prepare, but for a plan that depends on the route. If kstate is going to send
+// prepareRouted is like Prepare, but for a plan that depends on the route. If kstate is going to send
 // requests to the brokers, the plan is refused unless they belong to the same cluster as ZooKeeper.
-func (a *Administrator) prepareRequest(makePlan routedPlanFunc) (*Operation, error) {
+func (a *Administrator) prepareRouted(makePlan routedPlanFunc) (*Operation, error) {
 	op, err := a.Prepare(a.withFallbackRoute(makePlan))
 	if err != nil {
 		return nil, err
 	}
 
 	isLive := a.Conn != nil
-	usesBrokers := a.Brokers != nil || op.plan.usesFallback
+	usesBrokers := a.Brokers != nil || op.plan.usesFallbackClient
 	if isLive && usesBrokers {
 		if err := a.compareClusterIDs(op.plan); err != nil {
 			return nil, err
@@ -100,10 +100,10 @@ func (a *Administrator) compareClusterIDs(p *Plan) error {
 // older request znode is not worth waiting for.
 const maxRequestZnodeAge = 10 * time.Second
 
-// awaitRecentRequests waits for recently written request znodes to disappear. A kstate that was killed may
+// awaitRecentRequestZnodes waits for recently written request znodes to disappear. A kstate that was killed may
 // have left one behind, which would keep the operator from rerunning the command at once. It ignores
 // errors, because the plan reports a znode that is still there.
-func (a *Administrator) awaitRecentRequests() {
+func (a *Administrator) awaitRecentRequestZnodes() {
 	if a.Conn == nil {
 		return
 	}

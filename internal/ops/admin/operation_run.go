@@ -59,7 +59,7 @@ func (op *Operation) Run(opt RunOptions) (*Progress, error) {
 	// advance goes ahead, and gets the controller's responses.
 	if opt.needsConfirmation() && op.plan.election.allFail {
 		const why = "no leader can be elected now, so nothing was written"
-		return &Progress{State: "refused", Result: Partly, Text: why}, errors.New(why)
+		return &Progress{State: "refused", Result: PartlyDone, Text: why}, errors.New(why)
 	}
 	if err := op.approve(&opt); err != nil {
 		return nil, err
@@ -68,7 +68,7 @@ func (op *Operation) Run(opt RunOptions) (*Progress, error) {
 	// Unlike the dashboard, a command must not wait for ever after a lost response to any of its writes.
 	op.admin.reconnectTimeout = cmp.Or(opt.Timeout, defaultReconnectTimeout)
 	if op.plan.batches != nil {
-		return op.newRun(op.admin.Ctx, opt).run()
+		return op.newBatchRun(op.admin.Ctx, opt).run()
 	}
 	return op.sendAndFollow(&opt)
 }
@@ -94,7 +94,7 @@ func (op *Operation) finishWithoutWriting(opt *RunOptions) (end *Progress, err e
 	if op.plan.awaitsEarlierWork() {
 		end, err = op.followEarlierWork(opt)
 	}
-	op.cleanUpThrottle(end.hasEnded())
+	op.finishThrottle(end.hasResult())
 	if err != nil {
 		return end, err
 	}
@@ -113,7 +113,7 @@ func (p *Plan) anyShortfall() string {
 
 // partlyDone returns Run's results for a plan that leaves out part of its goal. The shortfall describes that part.
 func partlyDone(shortfall string) (*Progress, error) {
-	return &Progress{State: "partly", Result: Partly, Text: shortfall}, errors.New(shortfall)
+	return &Progress{State: "partly", Result: PartlyDone, Text: shortfall}, errors.New(shortfall)
 }
 
 // sendAndFollow is the rest of Run for a plan without batches.
@@ -126,8 +126,8 @@ func (op *Operation) sendAndFollow(opt *RunOptions) (*Progress, error) {
 	}
 
 	end, err := op.awaitOutcome(opt)
-	reassignmentsAreOver := end.hasEnded() || op.plan.reassignment.onlyCancels
-	op.cleanUpThrottle(reassignmentsAreOver)
+	reassignmentsAreOver := end.hasResult() || op.plan.reassignment.onlyCancels
+	op.finishThrottle(reassignmentsAreOver)
 	if err != nil {
 		return end, err
 	}
@@ -147,7 +147,7 @@ func (op *Operation) cleanUpFailedSend(err error) error {
 
 	// The throttle may be removed only if the reassignments have certainly not started.
 	hasNotStarted := WrittenDespite(err) == state.No
-	op.cleanUpThrottle(hasNotStarted)
+	op.finishThrottle(hasNotStarted)
 	if hasNotStarted {
 		return afterWriteError{err} // err alone would suggest that nothing was written, but the throttle was
 	}

@@ -26,14 +26,14 @@ const writtenMessage = "written"
 // the Administrator's own context ends.
 func (op *Operation) send(ctx context.Context) (message string, err error) {
 	plan := op.plan
-	op.follower = plan.Follower()
+	op.follower = plan.NewFollower()
 
 	op.wroteThrottle, err = op.admin.writeThrottle(ctx, plan)
 	if err != nil {
 		return "", err
 	}
 	if op.wroteThrottle && plan.hasWritesOrRequest() {
-		plan.isLaterStep = true // a failure from here on must not claim that nothing was written
+		plan.isPartlyWritten = true // a failure from here on must not claim that nothing was written
 		if err := awaitThrottleApplied(ctx, len(plan.throttle.edits)); err != nil {
 			return "", err
 		}

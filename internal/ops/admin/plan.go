@@ -24,16 +24,16 @@ type Plan struct {
 	Topics []string // the affected topics; nil means all
 
 	// How the change is made.
-	ControllerRequest model.Request     // sent instead of Writes; may be nil
-	auditRequest      []string          // command.Plan.Request with every partition listed, for the audit log
-	usesFallback      bool              // the request goes to brokers that kstate found itself; see fallback_client.go
-	ACLs              map[string]string // maps each new znode to the znode whose ACL it copies
-	batches           *batches          // nil unless the plan has elections or replica reorders
-	isLaterStep       bool              // part of the change, such as a batch or a throttle, has already been written
+	ControllerRequest  model.Request     // sent instead of Writes; may be nil
+	auditRequest       []string          // command.Plan.Request with every partition listed, for the audit log
+	usesFallbackClient bool              // the request goes to brokers that kstate found itself; see fallback_client.go
+	ACLSources         map[string]string // maps each new znode to the znode whose ACL it copies
+	batches            *batches          // nil unless the plan has elections or replica reorders
+	isPartlyWritten    bool              // part of the change, such as a batch or a throttle, has already been written
 
 	// How its progress is tracked.
-	newFollower func() Follower // nil if there is nothing to track
-	Watch       []string        // subtrees that the Follower needs in addition to the default ones
+	followerFactory func() Follower // nil if there is nothing to track
+	WatchedSubtrees []string        // subtrees that the Follower needs in addition to the default ones
 
 	// What it will do to the cluster.
 	effects         effects // the predicted consequences, which must still hold right before the write
@@ -69,12 +69,12 @@ type electionDetails struct {
 	previousOrder *command.SavedOrder
 }
 
-// Follower returns a new Follower for the change, or nil if there is nothing to follow.
-func (p *Plan) Follower() Follower {
-	if p.newFollower == nil {
+// NewFollower returns a new Follower for the change, or nil if there is nothing to follow.
+func (p *Plan) NewFollower() Follower {
+	if p.followerFactory == nil {
 		return nil
 	}
-	return p.newFollower()
+	return p.followerFactory()
 }
 
 // addPassedCheck records that a precondition of a finished plan holds. The operator sees what was checked, and
@@ -98,11 +98,11 @@ func (p *Plan) clearActions() {
 
 	p.ThrottleWrites = nil
 	p.throttle.steps = nil
-	p.throttle.cleansUp = false
+	p.throttle.promisesRemoval = false
 
 	p.Follow = ""
-	p.Watch = nil
-	p.newFollower = nil
+	p.WatchedSubtrees = nil
+	p.followerFactory = nil
 }
 
 // needsNoWrite reports whether planning has found nothing to change. The field Nothing then says why.

@@ -28,7 +28,7 @@ func runRefusalCases(t *testing.T, tests []refusalCase) {
 			if len(plan.Writes) > 0 {
 				t.Errorf("got the writes %q, want none", writesOf(plan))
 			}
-			if plan.Follower() != nil {
+			if plan.NewFollower() != nil {
 				t.Error("the plan has a follower, want none")
 			}
 		})

@@ -172,7 +172,7 @@ func checkReadyToRun(t *testing.T, plan *Plan) {
 	if plan.Follow == "" {
 		t.Error("the plan doesn't say what kstate will wait for")
 	}
-	if plan.Follower() == nil && plan.batches == nil {
+	if plan.NewFollower() == nil && plan.batches == nil {
 		t.Error("the plan has neither a follower nor batches")
 	}
 }

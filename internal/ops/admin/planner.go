@@ -20,11 +20,11 @@ import (
 // A Planner builds plans from the znodes that it reads from a Source. Each kind of change has a
 // method, such as CreateTopic, that starts a draft (a plan under construction) and fills it in.
 type Planner struct {
-	Source   Source
-	Name     string        // the cluster's name, as given by the operator
-	Settings Settings      // inputs that ZooKeeper doesn't store
-	Pace     leaders.Pace  // how fast to run elections and replica reorders
-	Throttle throttle.Rate // the replication throttle for reassignments; 0 for none
+	Znodes      Source
+	ClusterName string        // the cluster's name, as given by the operator
+	Settings    Settings      // inputs that ZooKeeper doesn't store
+	Pace        leaders.Pace  // how fast to run elections and replica reorders
+	Throttle    throttle.Rate // the replication throttle for reassignments; 0 for none
 
 	// NewUUID lets a test fix the topic IDs, and the first broker of a placement. It may be nil.
 	NewUUID func() model.Uuid
@@ -40,8 +40,8 @@ type Planner struct {
 // zero value, a plan rests on the znodes alone.
 type perPlanInputs struct {
 	// A change is planned a second time after the operator has confirmed it, and must repeat its choices.
-	random    io.Reader           // yields the same bytes for both plans; nil means crypto/rand
-	confirmed *command.LeaderPlan // the first plan's leader changes, while the second is being made
+	random           io.Reader           // yields the same bytes for both plans; nil means crypto/rand
+	confirmedLeaders *command.LeaderPlan // the first plan's leader changes, while the second is being made
 
 	// What the brokers report.
 	queryResult
@@ -60,7 +60,7 @@ type Settings struct {
 	Broker          *config.Broker // the broker config, as far as the operator has supplied it
 	IsAuthenticated bool           // the session has authenticated to ZooKeeper
 	Identities      []string       // the session's identities, from zkwatch.Conn.WhoAmI
-	Context         string         // the name under which the cluster's connection flags are saved, if any
+	ContextName     string         // the name under which the cluster's connection flags are saved, if any
 }
 
 // newDraft begins a plan with the given title, and checks that no KRaft controller has taken over
@@ -78,8 +78,8 @@ func (p *Planner) newDraftAllowingKRaft(title, confirmWord string) *draft {
 		Plan: command.Plan{
 			Number:  p.planCount.Add(1),
 			What:    title,
-			Source:  p.Name,
-			Context: p.Settings.Context,
+			Source:  p.ClusterName,
+			Context: p.Settings.ContextName,
 		},
 		effects: newEffects(),
 	}

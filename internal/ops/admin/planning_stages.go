@@ -13,9 +13,9 @@ const (
 	stageFinished            // the results have been added to the plan
 )
 
-// CountStages starts a progress indicator that shows which stage of planning is running. The caller
+// ShowPlanningProgress starts a progress indicator that shows which stage of planning is running. The caller
 // must end the returned task to stop it.
-func (a *Administrator) CountStages() *progress.Task {
+func (a *Administrator) ShowPlanningProgress() *progress.Task {
 	a.planningProgress = progress.Begin(a.Ctx, "planning and testing on a copy", progress.Stages)
 	a.reportStage(stageStarted)
 	return a.planningProgress

@@ -31,7 +31,7 @@ func (a *Administrator) preflight(p *Plan) error {
 		return err
 	}
 	warnOfCopySpeed(p, before.cluster)
-	return simulateUnknownSettings(p, before, a.simulate)
+	return runAllTrials(p, before, a.simulate)
 }
 
 // completeForSimulation returns a copy of znodes with what ZooKeeper doesn't show: the brokers' settings, and
@@ -126,7 +126,7 @@ func (p *Plan) addTrialResults(t *trial) {
 	if reassigned := p.reassignment.partitions; len(reassigned) > 0 {
 		p.Outcome += " " + whatif.DescribeLeaders(start, end, reassigned)
 	}
-	if p.failover.kind != noFailover {
+	if p.failover.kind != noIntendedFailover {
 		describeFailover(p, start)
 	}
 }

@@ -110,7 +110,7 @@ func warnOfDeletedLogs(p *Plan, diff *whatif.Difference) {
 		switch {
 		case consequence != "":
 			p.warnOf(lossOfRecords, "the deletion of %s will continue: %s", topic, consequence)
-		case p.failover.kind != noFailover && !deletionWillFinish(diff, topic):
+		case p.failover.kind != noIntendedFailover && !deletionWillFinish(diff, topic):
 			p.warnOf(lossOfRecords, "the deletion of %s will continue and delete records", topic)
 		}
 	}
@@ -171,7 +171,7 @@ func irrelevantFindingFilter(p *Plan, diff *whatif.Difference, delays lagDelays)
 		switch {
 		case f.Kind == rules.ControllerNotRegistered:
 			return true // the simulated controller is not a broker
-		case f.Kind == rules.LeftoverThrottle && p.throttle.cleansUp:
+		case f.Kind == rules.LeftoverThrottle && p.throttle.promisesRemoval:
 			return true // kstate will remove the throttle, but the simulation doesn't
 		case f.Kind == rules.ReassignmentInProgress && isDelayed[f.Partition]:
 			return true

@@ -37,7 +37,7 @@ func (a *Administrator) readAffected(p *Plan) (*state.Snapshot, error) {
 // readTopicsOfPendingRequests returns the set of topics for which ZooKeeper has a request for a
 // reassignment or a preferred election.
 func (a *Administrator) readTopicsOfPendingRequests() (map[string]bool, error) {
-	requests, err := model.ReadZnodes(a.Planner.Source.Do, "preflight",
+	requests, err := model.ReadZnodes(a.Planner.Znodes.Do, "preflight",
 		znode.ReassignPartitionsPath, znode.PreferredReplicaElectionPath)
 	if err != nil {
 		return nil, source.Unknown(err)

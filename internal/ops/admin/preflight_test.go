@@ -44,7 +44,7 @@ func TestPreflightRefusesWriteThatStopsNextController(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	administrator := &admin.Administrator{Ctx: t.Context(), SavedSnapshot: snap, Planner: &admin.Planner{Source: admin.NewSnapshotSource(snap)}}
+	administrator := &admin.Administrator{Ctx: t.Context(), SavedSnapshot: snap, Planner: &admin.Planner{Znodes: admin.NewSnapshotSource(snap)}}
 	plan := uncheckedElection(topics)
 
 	if _, err := administrator.Prepare(func(*admin.Planner) (*admin.Plan, error) { return plan, nil }); err != nil {

@@ -16,9 +16,9 @@ import (
 // unknown one. Each further trial gives one such setting its other value. If the plan then does more harm, it
 // names the guess as an assumption.
 
-// simulateUnknownSettings runs each trial of p by calling simulate, and adds the results to p. The error wraps
+// runAllTrials runs each trial of p by calling simulate, and adds the results to p. The error wraps
 // a *state.MissingFacts if kstate knows too little about the cluster to test the plan.
-func simulateUnknownSettings(p *Plan, before decodedSnapshot, simulate func(*Plan, decodedSnapshot) error) error {
+func runAllTrials(p *Plan, before decodedSnapshot, simulate func(*Plan, decodedSnapshot) error) error {
 	// The simulation would mislead without the znodes that a controller reads.
 	unread := before.cluster.Coverage().Unread()
 	if missing := unread.CheckFacts(whatif.ControllerReads); missing != nil {

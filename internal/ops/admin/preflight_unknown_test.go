@@ -103,7 +103,7 @@ func TestPlanIsUntestableIfUnknownConfigCouldRefuseIt(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			err := simulateUnknownSettings(tt.plan, decodeSnapshot(t.Context(), tt.snap), refuseIfUnclean)
+			err := runAllTrials(tt.plan, decodeSnapshot(t.Context(), tt.snap), refuseIfUnclean)
 
 			if _, untestable := errors.AsType[*state.MissingFacts](err); untestable != tt.wantUntestable {
 				t.Errorf("got error %v, want MissingFacts: %t", err, tt.wantUntestable)

@@ -36,9 +36,9 @@ func (a *Administrator) PrepareForTopic(topic string, planFunc PlanFunc) (*Opera
 	return a.newOperation(planFunc, queryOptions{extent: extent})
 }
 
-// PrepareSharing is like Prepare, but reuses the brokers' responses in round if they are recent. Otherwise it
+// PrepareWithSharedQueries is like Prepare, but reuses the brokers' responses in round if they are recent. Otherwise it
 // queries the brokers and updates round. The recheck always queries them again.
-func (a *Administrator) PrepareSharing(round *SharedRound, planFunc PlanFunc) (*Operation, error) {
+func (a *Administrator) PrepareWithSharedQueries(round *SharedQueryRound, planFunc PlanFunc) (*Operation, error) {
 	return a.newOperation(planFunc, queryOptions{shared: round})
 }
 
@@ -66,7 +66,7 @@ func (op *Operation) recheck() error {
 	}
 
 	confirmed := op.plan
-	expected := withoutEndedMoves(confirmed, fresh)
+	expected := skipEndedMoves(confirmed, fresh)
 	if difference := whatChanged(expected, fresh); difference != "" {
 		return fmt.Errorf("nothing was written because the cluster has changed since the plan: %s. Try again to see the new plan",
 			difference)
@@ -86,7 +86,7 @@ func (p *Plan) keepConfirmedDetails(confirmed *Plan) {
 	p.election.orderFile = confirmed.election.orderFile // the file that kstate writes
 
 	// Remove a replication throttle afterwards only if the operator has confirmed that too.
-	p.throttle.cleansUp = p.throttle.cleansUp && confirmed.throttle.cleansUp
+	p.throttle.promisesRemoval = p.throttle.promisesRemoval && confirmed.throttle.promisesRemoval
 }
 
 // hasFirstPlan reports whether op has been planned before, as it has during the recheck.
@@ -158,9 +158,9 @@ func (a *Administrator) checkAndSimulate(plan *Plan) error {
 func (op *Operation) loadPlannerInputs() error {
 	a := op.admin
 	a.Planner.random = mathrand.NewChaCha8(op.seed)
-	a.Planner.confirmed = nil
+	a.Planner.confirmedLeaders = nil
 	if op.hasFirstPlan() {
-		a.Planner.confirmed = op.plan.Leaders
+		a.Planner.confirmedLeaders = op.plan.Leaders
 	}
 	if a.Engine != nil {
 		a.Planner.Settings.Broker = a.Engine.Settings()

@@ -14,20 +14,22 @@ import (
 
 // queryOptions saves work on the queries for an operation's plans. The zero value asks for a full round each time.
 type queryOptions struct {
-	extent source.Extent // the topics to query the brokers about; see PrepareForTopic
-	shared *SharedRound  // an earlier round to reuse; see PrepareSharing; may be nil
+	extent source.Extent     // the topics to query the brokers about; see PrepareForTopic
+	shared *SharedQueryRound // an earlier round to reuse; see PrepareWithSharedQueries; may be nil
 }
 
 // A queryResult is what one round of queries has shown.
 type queryResult struct {
-	queried          *state.Cluster  // the cluster with the brokers' responses; nil if there are none
+	queriedCluster   *state.Cluster  // the cluster with the brokers' responses; nil if there are none
 	queriedSnapshot  *state.Snapshot // the snapshot from which queried was decoded
 	maybeHalfDeleted []string        // the topics that may be half deleted; set even if no broker responds
 	queryFailure     probe.Failure   // why some responses are missing
 }
 
 // omitsTopics reports whether the responses cover only some of the topics.
-func (r queryResult) omitsTopics() bool { return r.queried != nil && len(r.queriedSnapshot.Unread) > 0 }
+func (r queryResult) omitsTopics() bool {
+	return r.queriedCluster != nil && len(r.queriedSnapshot.Unread) > 0
+}
 
 // loadBrokerResponses gives the Planner the responses for op's next plan. Only the first plan may use shared
 // ones: the recheck before the write needs current ones.
@@ -114,7 +116,7 @@ func decodeQueryResult(ctx context.Context, snap *state.Snapshot) queryResult {
 		return result
 	}
 
-	result.queried = cluster
+	result.queriedCluster = cluster
 	result.queriedSnapshot = snap
 	return result
 }
@@ -125,7 +127,7 @@ func (a *Administrator) useQueryResult(result queryResult) {
 	p := a.Planner
 	p.queryResult = result
 	p.findReaders = nil
-	if result.queried == nil {
+	if result.queriedCluster == nil {
 		return
 	}
 
@@ -135,6 +137,6 @@ func (a *Administrator) useQueryResult(result queryResult) {
 	isLive := a.SavedSnapshot == nil
 	allQueriesFailed := result.queryFailure.Total
 	if isLive && !allQueriesFailed {
-		p.findReaders = func(topic string) probe.Readers { return a.Probe.Readers(a.Ctx, result.queried, topic) }
+		p.findReaders = func(topic string) probe.Readers { return a.Probe.Readers(a.Ctx, result.queriedCluster, topic) }
 	}
 }

@@ -2,8 +2,8 @@ package admin
 
 import "time"
 
-// A SharedRound lets the plans of one command share a round of queries. It is not safe for concurrent use.
-type SharedRound struct {
+// A SharedQueryRound lets the plans of one command share a round of queries. It is not safe for concurrent use.
+type SharedQueryRound struct {
 	// MaxAge is how long after a round its responses may be used for another plan.
 	MaxAge time.Duration
 
@@ -11,13 +11,13 @@ type SharedRound struct {
 	endedAt time.Time // zero if there is nothing to share
 }
 
-// isUsable reports whether s has responses for another plan. A nil SharedRound has none.
-func (s *SharedRound) isUsable() bool {
+// isUsable reports whether s has responses for another plan. A nil SharedQueryRound has none.
+func (s *SharedQueryRound) isUsable() bool {
 	return s != nil && !s.endedAt.IsZero() && time.Since(s.endedAt) < s.MaxAge
 }
 
 // saveIfShareable keeps result for later plans, if it is safe to share. It does nothing if s is nil.
-func (s *SharedRound) saveIfShareable(result queryResult) {
+func (s *SharedQueryRound) saveIfShareable(result queryResult) {
 	if s == nil {
 		return
 	}
@@ -35,8 +35,8 @@ func (s *SharedRound) saveIfShareable(result queryResult) {
 // mayHaveLastCopies reports whether an unfinished deletion may have left some replica with the last copy
 // of a partition's records.
 func (r queryResult) mayHaveLastCopies() bool {
-	if r.queried == nil {
+	if r.queriedCluster == nil {
 		return false
 	}
-	return len(lastCopiesIn(decodedSnapshot{snap: r.queriedSnapshot, cluster: r.queried})) > 0
+	return len(lastCopiesIn(decodedSnapshot{snap: r.queriedSnapshot, cluster: r.queriedCluster})) > 0
 }

@@ -19,7 +19,7 @@ import (
 // like elections (see reassign_reorder.go).
 
 // Reassign plans the reassignment of partitions to the replicas given in moves. It writes a znode,
-// whereas AskReassignment sends a request to the controller.
+// whereas ReassignByRequest sends a request to the controller.
 // Kafka: ReassignPartitionsCommand.executeAssignment.
 func (p *Planner) Reassign(moves []znode.PartitionReassignment) (*Plan, error) {
 	topics := topicsOf(partitionsOfMoves(moves))
@@ -29,12 +29,12 @@ func (p *Planner) Reassign(moves []znode.PartitionReassignment) (*Plan, error) {
 	return d.finish()
 }
 
-// reassignVia plans moves with Reassign if via is viaZooKeeper, and otherwise with AskReassignment.
+// reassignVia plans moves with Reassign if via is viaZooKeeper, and otherwise with ReassignByRequest.
 func (p *Planner) reassignVia(moves []znode.PartitionReassignment, via changeRoute) (*Plan, error) {
 	if via == viaZooKeeper {
 		return p.Reassign(moves)
 	}
-	return p.AskReassignment(Targets(moves, false /* cancel */), via)
+	return p.ReassignByRequest(ReassignmentEntries(moves, false /* cancel */), via)
 }
 
 func reassignmentTitle(moves []znode.PartitionReassignment, topics []string) string {
@@ -70,7 +70,7 @@ func (d *draft) planMovesByZnode(moves []znode.PartitionReassignment, topics []s
 
 	requested := d.requestedMoves()
 	if running := alreadyRunning(moves, assignments, requested); running != nil {
-		d.followRunningMoves(running)
+		d.planWaitForMoves(running)
 		return
 	}
 
@@ -97,7 +97,7 @@ func (d *draft) planStartOfMoves(moves []znode.PartitionReassignment, topics []s
 		return
 	}
 	if d.couldAddMovesByRequest() {
-		// This refuses the plan, and tells the caller to try AskReassignment instead.
+		// This refuses the plan, and tells the caller to try ReassignByRequest instead.
 		d.requireRequest(viaZooKeeper, "adding to the running reassignments")
 		return
 	}
@@ -266,11 +266,11 @@ func (d *draft) checkImpactOfMoves(moves []znode.PartitionReassignment) {
 // followMoves makes kstate watch the moves until they have finished.
 func (p *Plan) followMoves(moves []znode.PartitionReassignment) {
 	p.reassignment.partitions = partitionsOfMoves(moves)
-	p.Watch = []string{znode.ReassignPartitionsPath}
+	p.WatchedSubtrees = []string{znode.ReassignPartitionsPath}
 	for _, topic := range topicsOf(p.reassignment.partitions) {
-		p.Watch = append(p.Watch, znode.TopicPath(topic))
+		p.WatchedSubtrees = append(p.WatchedSubtrees, znode.TopicPath(topic))
 	}
-	p.newFollower = func() Follower {
+	p.followerFactory = func() Follower {
 		return &reassignmentFollower{
 			targets:        moves,
 			expected:       p.effects.partitions,

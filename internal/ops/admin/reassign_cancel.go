@@ -37,7 +37,7 @@ func (p *Planner) CancelReassignments(topic string, via changeRoute) (*Plan, err
 		return d.finish()
 	}
 
-	plan, err := p.AskReassignment(entries, via)
+	plan, err := p.ReassignByRequest(entries, via)
 	if err != nil {
 		return nil, err
 	}
@@ -116,12 +116,12 @@ func (d *draft) planNoCancellations(topic string, skipped []string) {
 	}
 }
 
-// withoutEndedMoves lets a cancellation go ahead although some of its reassignments have ended during the
+// skipEndedMoves lets a cancellation go ahead although some of its reassignments have ended during the
 // confirmation, which is likely while many run. It makes the fresh plan, which is made just before sending, report
 // them as skipped. It returns the confirmed plan without them, which the fresh plan must then match.
 //
 // If the confirmed plan is of another kind, or if a new reassignment has started, it returns that plan as it is.
-func withoutEndedMoves(confirmed, fresh *Plan) (expected *Plan) {
+func skipEndedMoves(confirmed, fresh *Plan) (expected *Plan) {
 	if !confirmed.reassignment.cancelsAllRunning {
 		return confirmed
 	}

@@ -73,7 +73,7 @@ func TestRecheckCancelsOnlyConfirmedReassignments(t *testing.T) {
 		}
 
 		admin.SavedSnapshot = testCluster(atConfirmation...).Snapshot()
-		admin.Planner.Source = NewSnapshotSource(admin.SavedSnapshot)
+		admin.Planner.Znodes = NewSnapshotSource(admin.SavedSnapshot)
 		err = operation.recheck()
 		return operation.plan, err
 	}
@@ -96,7 +96,7 @@ func TestRecheckCancelsOnlyConfirmedReassignments(t *testing.T) {
 func TestCancelledReassignmentIsNotCalledMoved(t *testing.T) {
 	plan := mustPlan(t, newPlanner(testCluster(t1IsMoving)), planCancelRunning("t"))
 
-	progress := plan.Follower().Poll(clusterOf(testCluster()), time.Now())
+	progress := plan.NewFollower().Poll(clusterOf(testCluster()), time.Now())
 
 	if want := "1 of 1 reassignment cancelled"; progress.Result != Done || progress.Text != want {
 		t.Errorf("got %+v, want it done with the text %q", progress, want)

@@ -69,7 +69,7 @@ func describeReplicaChange(from, to []int32) string {
 // leader or the new preferred replica. It reports false if the brokers weren't queried, or if they
 // disagree with ZooKeeper about the partition, which the preflight warns of.
 func (d *draft) promotesFirstReplica(tp model.TopicPartition, target []int32) bool {
-	cluster := d.planner.queried
+	cluster := d.planner.queriedCluster
 	if cluster == nil || cluster.IsDisputed(tp) {
 		return false
 	}
@@ -158,7 +158,7 @@ func (d *draft) runningMoves() (running []model.TopicPartition, unreadable []str
 	for i, topic := range topics {
 		ops[i] = model.Op{Kind: model.OpGet, Path: znode.TopicPath(topic)}
 	}
-	results := d.planner.Source.Do(&model.Call{Purpose: "plan", Ops: ops}).Ops
+	results := d.planner.Znodes.Do(&model.Call{Purpose: "plan", Ops: ops}).Ops
 	if len(results) != len(ops) {
 		return nil, topics
 	}

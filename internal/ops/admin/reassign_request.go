@@ -42,9 +42,9 @@ func movesOfEntries(entries []resolvedEntry) (moves []znode.PartitionReassignmen
 	return moves
 }
 
-// AskReassignment plans an AlterPartitionReassignments request, which starts or cancels
+// ReassignByRequest plans an AlterPartitionReassignments request, which starts or cancels
 // reassignments.
-func (p *Planner) AskReassignment(entries []model.ReassignmentTarget, via changeRoute) (*Plan, error) {
+func (p *Planner) ReassignByRequest(entries []model.ReassignmentTarget, via changeRoute) (*Plan, error) {
 	var partitions []model.TopicPartition
 	cancellations := 0
 	for _, entry := range entries {
@@ -101,7 +101,7 @@ func (d *draft) planRequestThatCancels(request reassignmentRequest) {
 func (d *draft) planRequestThatStarts(request reassignmentRequest) {
 	entries := d.resolveEntries(request)
 	if running := repeatedReassignments(entries); running != nil && !d.refused() {
-		d.followRunningMoves(running)
+		d.planWaitForMoves(running)
 		return
 	}
 	d.expectEntries(entries)
@@ -167,7 +167,7 @@ func (d *draft) addReassignmentRequest(request reassignmentRequest, entries []re
 
 	d.plan.Topics = request.topics
 	d.plan.Outcome = d.moves.tally.String()
-	d.plan.Follow = followUntilMoved
+	d.plan.Follow = eachMoveFollowText
 	d.plan.followMoves(moves)
 }
 
@@ -283,8 +283,8 @@ func (d *draft) isReassignedByOldController(tp model.TopicPartition, topic *znod
 	return cluster.View().IsBeingReassigned(tp) && cluster.Predates24()
 }
 
-// Targets converts moves to the entries of a request that starts them or, if cancel is set, cancels them.
-func Targets(moves []znode.PartitionReassignment, cancel bool) []model.ReassignmentTarget {
+// ReassignmentEntries converts moves to the entries of a request that starts them or, if cancel is set, cancels them.
+func ReassignmentEntries(moves []znode.PartitionReassignment, cancel bool) []model.ReassignmentTarget {
 	targets := make([]model.ReassignmentTarget, len(moves))
 	for i, move := range moves {
 		targets[i] = model.ReassignmentTarget{

@@ -38,7 +38,7 @@ func (d *draft) checkSpace() {
 		return
 	}
 
-	cluster := d.planner.queried
+	cluster := d.planner.queriedCluster
 	if cluster == nil {
 		reason := state.NotAsked
 		if d.planner.queryFailure.Total {

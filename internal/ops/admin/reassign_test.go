@@ -102,7 +102,7 @@ func TestReassignmentCannotBeCancelledBeforeKafka24(t *testing.T) {
 		running := znodes{znode.ReassignPartitionsPath: `{"version":1,"partitions":[{"topic":"u","partition":0,"replicas":[1]}]}`}
 		cancellation := []model.ReassignmentTarget{{TopicPartition: model.TP("u", 0), Cancel: true}}
 
-		plan, err := newPlanner(testCluster(oldFormats, running)).AskReassignment(cancellation, byZnode)
+		plan, err := newPlanner(testCluster(oldFormats, running)).ReassignByRequest(cancellation, byZnode)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -95,7 +95,7 @@ func (d *draft) whyReadersAreUnknown() string {
 	switch {
 	case d.planner.queryFailure.Total:
 		return "the brokers could not be queried"
-	case d.planner.queried != nil: // there are responses, but no live brokers to query further
+	case d.planner.queriedCluster != nil: // there are responses, but no live brokers to query further
 		return "a saved cluster does not include them"
 	default:
 		return state.NotAsked

@@ -56,7 +56,7 @@ func (p *Planner) Repair(goal placement.Goal, via changeRoute) (*Plan, error) {
 		return d.finish()
 	}
 
-	plan, err := d.planRepair(repair, skipReasons, via)
+	plan, err := d.planChosenMoves(repair, skipReasons, via)
 	if err != nil {
 		return nil, err
 	}
@@ -73,7 +73,7 @@ func (d *draft) chooseMoves(goal placement.Goal) (repair *Repair, skipReasons []
 	// Read all topics, because all of them count towards a broker's load.
 	inScope := func(tp model.TopicPartition) bool { return goal.Topic == everyTopic || tp.Topic == goal.Topic }
 	survey := d.surveyEveryTopic(inScope)
-	result := placement.Plan(d.planner.queried, survey.cluster.View(), goal, d.planner.isKnownUnableToLead)
+	result := placement.Plan(d.planner.queriedCluster, survey.cluster.View(), goal, d.planner.isKnownUnableToLead)
 
 	// Take the target of a running reassignment from /admin/reassign_partitions if it is there. Before Kafka 2.4,
 	// the topic's znode lists the replicas in a different order.
@@ -93,11 +93,11 @@ func (d *draft) chooseMoves(goal placement.Goal) (repair *Repair, skipReasons []
 
 // isKnownUnableToLead reports whether kstate has queried the brokers, and found a reason why this one must not lead.
 func (p *Planner) isKnownUnableToLead(broker int32) bool {
-	return p.queried != nil && p.queried.MayLead(broker).Objection() != ""
+	return p.queriedCluster != nil && p.queriedCluster.MayLead(broker).Objection() != ""
 }
 
-// planRepair plans a repair's moves like any other reassignment. It returns that new plan under the draft's title.
-func (d *draft) planRepair(repair *Repair, skipReasons []string, via changeRoute) (*Plan, error) {
+// planChosenMoves plans a repair's moves like any other reassignment. It returns that new plan under the draft's title.
+func (d *draft) planChosenMoves(repair *Repair, skipReasons []string, via changeRoute) (*Plan, error) {
 	if via == viaTool && !repair.ToolUsesBootstrapServer() {
 		via = viaZooKeeper // kafka-reassign-partitions.sh will write the znode
 	}
@@ -123,7 +123,7 @@ func (d *draft) planRepair(repair *Repair, skipReasons []string, via changeRoute
 
 // alsoWaitForRunningMoves makes a plan that waits for repair.Moves wait for repair.Running too.
 func (p *Plan) alsoWaitForRunningMoves(repair *Repair) {
-	waitsForMoves := p.newFollower != nil
+	waitsForMoves := p.followerFactory != nil
 	if !waitsForMoves || len(repair.Running) == 0 {
 		return
 	}
@@ -161,7 +161,7 @@ func (d *draft) planNoMoves(repair *Repair, goal placement.Goal, skipReasons []s
 
 	switch {
 	case len(repair.Running) > 0:
-		d.followRunningMoves(repair.Running)
+		d.planWaitForMoves(repair.Running)
 		d.plan.reportSkipped(skipReasons)
 	case len(skipReasons) > 0:
 		const checkName = "the partitions can be reassigned"

@@ -57,7 +57,7 @@ func TestRepairThatSkipsPartitionsIsOnlyPartlyDone(t *testing.T) {
 			if err == nil {
 				t.Error("got no error, want one")
 			}
-			if end == nil || end.Result != Partly {
+			if end == nil || end.Result != PartlyDone {
 				t.Fatalf("got the end %+v, want Partly", end)
 			}
 			if want := "skipped: " + tt.wantSkipped + " can't be reassigned"; !strings.HasPrefix(end.Text, want) {
@@ -89,7 +89,7 @@ func TestRepairIsRefusedIfPartitionChangesDuringPlanning(t *testing.T) {
 	repair.Moves = []znode.PartitionReassignment{moveTo("u-0", 1)}
 	later := testCluster(znodes{"/brokers/topics/u": `{"version":2,"partitions":{"0":[3,2]}}`})
 
-	plan, err := newPlanner(later).newDraft("replace broker 3", "").planRepair(repair, nil, byZnode)
+	plan, err := newPlanner(later).newDraft("replace broker 3", "").planChosenMoves(repair, nil, byZnode)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -12,7 +12,7 @@ import (
 // RepairForLater prepares a repair that the operator only wants to save. It writes no throttle, but
 // Operation.ThrottleEdits lists the config edits that one would need.
 func (a *Administrator) RepairForLater(goal placement.Goal) (*Operation, error) {
-	return a.prepareRequest(func(p *Planner, via changeRoute) (*Plan, error) { return p.repairForLater(goal, via) })
+	return a.prepareRouted(func(p *Planner, via changeRoute) (*Plan, error) { return p.repairForLater(goal, via) })
 }
 
 // repairForLater plans a repair that is only saved, and decides whether it needs the tool.

@@ -22,7 +22,7 @@ func newPlannerWithControllerOn(tree *state.File, release model.InterBrokerProto
 	}}
 
 	planner := newPlanner(tree)
-	planner.queried = state.ClusterOf(tree.Snapshot().WithAnswers(answers))
+	planner.queriedCluster = state.ClusterOf(tree.Snapshot().WithAnswers(answers))
 	return planner
 }
 

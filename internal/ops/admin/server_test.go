@@ -66,7 +66,7 @@ func startServer(t *testing.T, tree *state.File) *testServer {
 	}
 	t.Cleanup(func() { s.audit.Close() })
 
-	s.planner = &Planner{Source: s.conn, Name: "a server", NewUUID: fixedTopicID}
+	s.planner = &Planner{Znodes: s.conn, ClusterName: "a server", NewUUID: fixedTopicID}
 	return s
 }
 
@@ -281,7 +281,7 @@ func (o *operationRig) run() error {
 
 // newBatchRun returns a run of the operation's batches that is ready to plan and send single steps.
 func (o *operationRig) newBatchRun() *batchRun {
-	run := o.operation.newRun(o.t.Context(), o.options)
+	run := o.operation.newBatchRun(o.t.Context(), o.options)
 	run.workCtx = o.t.Context()
 	return run
 }

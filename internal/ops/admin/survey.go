@@ -62,8 +62,8 @@ func (d *draft) survey(topics []string, needsState func(model.TopicPartition) bo
 	return leaders.Cluster{
 		View:      cluster.View(),
 		Releases:  cluster.Releases(),
-		Asked:     d.planner.queried,   // nil unless kstate has queried the brokers
-		Confirmed: d.planner.confirmed, // nil unless a confirmed plan is being made again
+		Asked:     d.planner.queriedCluster,   // nil unless kstate has queried the brokers
+		Confirmed: d.planner.confirmedLeaders, // nil unless a confirmed plan is being made again
 	}
 }
 

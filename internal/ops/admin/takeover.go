@@ -67,7 +67,7 @@ func (d *draft) planTakeover(e Engine) {
 	p.Request = describeTakeoverWrites(e.ID(), controller)
 	p.auditRequest = p.Request
 	p.Follow = "who becomes the controller"
-	p.newFollower = func() Follower {
+	p.followerFactory = func() Follower {
 		return &takeoverFollower{oldController: p.failover.oldController, engineID: e.ID()}
 	}
 }

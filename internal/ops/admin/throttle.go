@@ -28,7 +28,7 @@ type throttleDetails struct {
 
 	// What happens once the reassignments have ended.
 	throttledTopics []string // the topics whose throttle somebody will have to remove
-	cleansUp        bool     // kstate will remove the throttle of the plan's partitions
+	promisesRemoval bool     // kstate will remove the throttle of the plan's partitions
 }
 
 // SetThrottle prepares an operation that sets the rate of all running reassignments.

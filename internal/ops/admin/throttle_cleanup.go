@@ -27,7 +27,7 @@ func (op *Operation) ThrottleCleanUp() ThrottleCleanUp { return op.cleanUp }
 // planCleanUp announces that kstate will remove the throttle of the plan's partitions from the given topics.
 func (d *draft) planCleanUp(topics []string) {
 	d.plan.throttle.throttledTopics = topics
-	d.plan.throttle.cleansUp = true
+	d.plan.throttle.promisesRemoval = true
 	d.plan.Outcome += " Afterwards, kstate will remove their throttle."
 }
 
@@ -63,15 +63,15 @@ func (p *Planner) throttledTopicsOf(partitions []model.TopicPartition) (topics [
 	return topics
 }
 
-// cleanUpThrottle runs at the end of the operation. It removes the throttle if the reassignments have ended and the
+// finishThrottle runs at the end of the operation. It removes the throttle if the reassignments have ended and the
 // plan has announced that. In any case, it records in op.cleanUp which topics are still throttled.
-func (op *Operation) cleanUpThrottle(movesHaveEnded bool) {
+func (op *Operation) finishThrottle(movesHaveEnded bool) {
 	p := op.plan
 	isInterrupted := op.admin.Ctx.Err() != nil
 	switch {
 	case !movesHaveEnded || isInterrupted:
 		op.cleanUp.ThrottledTopics = p.throttle.throttledTopics
-	case p.throttle.cleansUp:
+	case p.throttle.promisesRemoval:
 		op.cleanUp = op.removeThrottle()
 	default:
 		// Read the configs again, because somebody may have set a throttle since the plan was made.

@@ -28,7 +28,7 @@ type configZnodes struct {
 // leaves out the default for all brokers, which no reassignment tool sets.
 func (d *draft) readAllConfigs() *configZnodes {
 	// Don't fail the draft if ACLs deny this listing. Such ACLs also deny the edits, and planEdits explains that.
-	listing := d.planner.Source.Do(&model.Call{
+	listing := d.planner.Znodes.Do(&model.Call{
 		Purpose: "plan",
 		Ops:     []model.Op{{Kind: model.OpChildren, Path: znode.ConfigBrokersPath}},
 	})
@@ -91,7 +91,7 @@ func (p *Planner) tryReadingZnodes(paths []string) []model.OpResult {
 		ops[i] = model.Op{Kind: model.OpGet, Path: path}
 	}
 
-	result := p.Source.Do(&model.Call{Purpose: "plan", Ops: ops})
+	result := p.Znodes.Do(&model.Call{Purpose: "plan", Ops: ops})
 	if len(result.Ops) != len(ops) { // the whole call has failed
 		return slices.Repeat([]model.OpResult{{Code: model.CodeConnectionLoss}}, len(ops))
 	}

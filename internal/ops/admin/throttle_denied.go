@@ -20,7 +20,7 @@ import (
 func (p *Planner) whyEditsDenied(configs *configZnodes, edits []throttle.Edit) string {
 	settings := &p.Settings
 	whyDenied := func(verb, path string) string {
-		acl, _ := p.Source.Grants(context.Background(), path) // an unreadable ACL proves nothing
+		acl, _ := p.Znodes.Grants(context.Background(), path) // an unreadable ACL proves nothing
 		return settings.explainDenial(acl, verb)
 	}
 

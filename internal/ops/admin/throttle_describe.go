@@ -21,7 +21,7 @@ import (
 //	At 50.0 MB/s for each broker, copying 30.0 GB will take about 10 minutes.
 func (d *draft) describeCopying(moves throttle.Moves, rate throttle.Rate) string {
 	unknownTime := fmt.Sprintf("Each broker will copy at most %s, for a time that is unknown.", rate)
-	cluster := d.planner.queried
+	cluster := d.planner.queriedCluster
 	if cluster == nil {
 		return unknownTime // only the brokers know the sizes of their logs
 	}
@@ -64,7 +64,7 @@ func (d *draft) warnOfLowRate(moves throttle.Moves, rate throttle.Rate) {
 		d.warn("the rate is only %s per second. For megabytes, pass %dMB", text.Plural(int(rate), "byte"), int64(rate))
 	}
 
-	cluster := d.planner.queried
+	cluster := d.planner.queriedCluster
 	if cluster == nil {
 		return // only the brokers know how fast their logs grow
 	}

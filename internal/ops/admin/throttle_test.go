@@ -335,7 +335,7 @@ func (protectedController) Grants(_ context.Context, path string) ([]zkwatch.Gra
 
 func TestNewBrokerConfigIsNotWorldReadable(t *testing.T) {
 	protected := newPlanner(testCluster())
-	protected.Source = protectedController{protected.Source}
+	protected.Znodes = protectedController{protected.Znodes}
 	planners := map[string]*Planner{
 		"sasl:kafka:cdrwa": protected,
 		"auth::cdrwa":      newPlannerWith(testCluster(), serverProperties(config.SetACL, "true")),

@@ -61,7 +61,7 @@ func (d *draft) planThrottleStep(configs *configZnodes, edits []throttle.Edit) (
 	step = &Plan{}
 	step.Source = d.plan.Source
 	step.ClusterID = d.plan.ClusterID
-	step.isLaterStep = len(d.plan.throttle.steps) > 0
+	step.isPartlyWritten = len(d.plan.throttle.steps) > 0
 
 	stepDraft := &draft{planner: d.planner, plan: step}
 	stepDraft.checkController()

@@ -43,8 +43,8 @@ func (p *Planner) DeleteTopic(topic string) (*Plan, error) {
 	d.describeTopicDeletion(topic, czxid, assignment.Partitions)
 
 	d.plan.Follow = "the deletion until the topic is gone or the request is rejected"
-	d.plan.Watch = []string{znode.TopicPath(topic), znode.ReassignPartitionsPath}
-	d.plan.newFollower = func() Follower { return &deletionFollower{topic: topic, czxid: czxid} }
+	d.plan.WatchedSubtrees = []string{znode.TopicPath(topic), znode.ReassignPartitionsPath}
+	d.plan.followerFactory = func() Follower { return &deletionFollower{topic: topic, czxid: czxid} }
 	return d.finish()
 }
 

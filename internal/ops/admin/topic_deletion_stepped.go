@@ -18,13 +18,13 @@ const steppedDeletionStatus = "requested, but not written yet"
 
 // requestSteppedDeletion records a stepped deletion in the audit log, and asks kstate's controller to begin it.
 // It writes nothing to ZooKeeper.
-func (c *Operation) requestSteppedDeletion(ctx context.Context) error {
-	audit := c.admin.Audit
-	topic := c.plan.Topics[0] // a deletion has exactly one
-	session := c.admin.Conn.State().SessionID
+func (op *Operation) requestSteppedDeletion(ctx context.Context) error {
+	audit := op.admin.Audit
+	topic := op.plan.Topics[0] // a deletion has exactly one
+	session := op.admin.Conn.State().SessionID
 
 	// The audit log gets a copy of the plan without the marker, which will have an entry of its own.
-	entry := c.plan.Plan
+	entry := op.plan.Plan
 	entry.Writes = nil
 	entry.Request = []string{
 		fmt.Sprintf("step through the deletion, without creating %s yet", znode.DeleteTopicPath(topic)),
@@ -35,13 +35,13 @@ func (c *Operation) requestSteppedDeletion(ctx context.Context) error {
 
 	// Without this check, a missing permission would show only when the marker is written. By then,
 	// the deletion has erased the topic's committed offsets.
-	err := c.checkTransactionWouldSucceed(ctx)
+	err := op.checkTransactionWouldSucceed(ctx)
 	if err == nil {
-		err = c.admin.Engine.RequestStepped(ctx, topic)
+		err = op.admin.Engine.RequestStepped(ctx, topic)
 	}
 
 	// Poll keeps this flag up to date, but the deletion may be abandoned before Poll first runs.
-	c.markerIsUnwritten = true
+	op.markerIsUnwritten = true
 
 	outcome := steppedDeletionStatus
 	if err != nil {
@@ -55,16 +55,16 @@ func (c *Operation) requestSteppedDeletion(ctx context.Context) error {
 //
 // ZooKeeper has no dry run, so this sends the transaction with an extra operation at the end that
 // always fails. Nothing is written, and the error shows whether an earlier operation failed first.
-func (c *Operation) checkTransactionWouldSucceed(ctx context.Context) error {
+func (op *Operation) checkTransactionWouldSucceed(ctx context.Context) error {
 	const impossibleVersion = -2 // versions start at 0, and -1 matches any
 	alwaysFails := model.Op{Kind: model.OpCheck, Path: znode.ControllerEpochPath, Version: impossibleVersion}
 
-	failure, err := tryTransaction(ctx, c.admin.Conn, c.plan, append(opsOf(c.plan), alwaysFails))
+	failure, err := tryTransaction(ctx, op.admin.Conn, op.plan, append(opsOf(op.plan), alwaysFails))
 	switch {
 	case err != nil:
 		return err
 	case failure.isUnanswered():
-		return fmt.Errorf("%s: ZooKeeper did not answer (%s)", c.plan.notWrittenClause(), failure.Code)
+		return fmt.Errorf("%s: ZooKeeper did not answer (%s)", op.plan.notWrittenClause(), failure.Code)
 	case failure.Op.Version == impossibleVersion:
 		return nil // all of the plan's own operations have passed
 	}

@@ -50,8 +50,8 @@ func (p *Planner) AddPartitions(c command.AddPartitions) (*Plan, error) {
 	d.plan.Outcome = fmt.Sprintf("This will add %s, for a total of %d partitions.", describePartitions(added), c.Total)
 
 	d.plan.Follow = "each new partition until it has a leader"
-	d.plan.Watch = []string{znode.TopicPath(c.Topic)}
-	d.plan.newFollower = func() Follower {
+	d.plan.WatchedSubtrees = []string{znode.TopicPath(c.Topic)}
+	d.plan.followerFactory = func() Follower {
 		return &newPartitionsFollower{
 			topic: c.Topic,
 			czxid: topicZnode.Stat.Czxid,

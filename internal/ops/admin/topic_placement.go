@@ -132,7 +132,7 @@ func (d *draft) expectNewPartitions(topic string, partitions []znode.PartitionAs
 
 // isBehindController reports whether a broker is known not to have applied a recent change yet.
 func (d *draft) isBehindController(broker int32) bool {
-	cluster := d.planner.queried // nil unless the brokers were queried
+	cluster := d.planner.queriedCluster // nil unless the brokers were queried
 	return cluster != nil && cluster.MayLead(broker).Defect == state.Behind
 }
 

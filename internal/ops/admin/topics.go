@@ -49,8 +49,8 @@ func (p *Planner) CreateTopic(c command.CreateTopic) (*Plan, error) {
 // followNewTopic makes kstate watch a new topic until all its partitions have a leader.
 func (p *Plan) followNewTopic(topic string, partitionCount int) {
 	p.Follow = "each partition until it has a leader"
-	p.Watch = []string{znode.TopicPath(topic)}
-	p.newFollower = func() Follower {
+	p.WatchedSubtrees = []string{znode.TopicPath(topic)}
+	p.followerFactory = func() Follower {
 		return &newPartitionsFollower{topic: topic, from: 0, to: int32(partitionCount)}
 	}
 }

@@ -37,7 +37,7 @@ func (op *Operation) followEarlierWork(opt *RunOptions) (*Progress, error) {
 		return unfinishedDryRun(op.plan.Nothing)
 	}
 
-	op.follower = op.plan.Follower()
+	op.follower = op.plan.NewFollower()
 	return op.follow(opt, "requested earlier")
 }
 
@@ -47,13 +47,13 @@ func unfinishedDryRun(status string) (*Progress, error) {
 	return &Progress{State: "running", Text: status}, source.Unknown(fmt.Errorf("not finished: %s", status))
 }
 
-// followUntilMoved tells the operator what kstate will follow if the plan writes no znode of its own.
-const followUntilMoved = "each partition until it has been reassigned"
+// eachMoveFollowText tells the operator what kstate will follow if the plan writes no znode of its own.
+const eachMoveFollowText = "each partition until it has been reassigned"
 
-// followRunningMoves completes a plan that is UnderWay: it will only wait for the running reassignments.
-func (d *draft) followRunningMoves(running []znode.PartitionReassignment) {
+// planWaitForMoves completes a plan that is UnderWay: it will only wait for the running reassignments.
+func (d *draft) planWaitForMoves(running []znode.PartitionReassignment) {
 	d.plan.Nothing = describeRunningMoves(running)
-	d.plan.Follow = followUntilMoved
+	d.plan.Follow = eachMoveFollowText
 	d.plan.followMoves(running)
 }
 

@@ -157,9 +157,9 @@ func TestRepairAlsoWaitsForEarlierMoves(t *testing.T) {
 	}
 	t1Moved := znodes{"/brokers/topics/t": `{"partitions":{"0":[1,2],"1":[2,1]},"version":2}`}
 
-	progress := plan.Follower().Poll(clusterOf(testCluster(u0MovingFrom3To1, t1Moved)), time.Now())
+	progress := plan.NewFollower().Poll(clusterOf(testCluster(u0MovingFrom3To1, t1Moved)), time.Now())
 
-	if progress.Result != Open {
+	if progress.Result != Ongoing {
 		t.Errorf("got %+v, want the change to be open", progress)
 	}
 	checkContains(t, "progress", progress.Text, "1 of 2 partitions moved; u-0")

@@ -111,7 +111,7 @@ func (s *sentWrite) tryVerdict(ctx context.Context) (v verdict, isFinal bool) {
 
 	// This draft plans nothing. It only reads znodes, and keeps the first error in d.err. Setting
 	// cachedReleases saves it the reads that would find out the brokers' Kafka release.
-	d := &draft{planner: &Planner{Source: s.conn}, plan: s.plan, cachedReleases: &model.ReleaseRange{}}
+	d := &draft{planner: &Planner{Znodes: s.conn}, plan: s.plan, cachedReleases: &model.ReleaseRange{}}
 	d.err = syncZooKeeper(ctx, s.conn) // the new connection may be to a server that lags
 	v = s.readVerdict(d)
 

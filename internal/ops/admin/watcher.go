@@ -24,7 +24,7 @@ var alwaysWatched = []string{
 
 // Watch starts watching the znodes that p affects. No other mirror may be open on conn.
 func Watch(conn *zkwatch.Conn, p *Plan) (*Watcher, error) {
-	mirror, err := conn.Mirror(zkwatch.MirrorOptions{Paths: slices.Concat(alwaysWatched, p.Watch)})
+	mirror, err := conn.Mirror(zkwatch.MirrorOptions{Paths: slices.Concat(alwaysWatched, p.WatchedSubtrees)})
 	if err != nil {
 		return nil, err
 	}
@@ -64,7 +64,7 @@ func (w *Watcher) Follow(f Follower, stop <-chan struct{}, report func(Progress)
 		if current.State != last.State || current.Text != last.Text {
 			report(current)
 		}
-		if hasEnded := current.Result != Open; hasEnded {
+		if hasEnded := current.Result != Ongoing; hasEnded {
 			return current, nil
 		}
 		last = current

@@ -95,7 +95,7 @@ func observeForRollback(a *admin.Administrator) (Observation, error) {
 		obs.Cluster = cluster
 	}
 
-	if err := source.Unreadable(a.Planner.Name, obs.Cluster); err != nil {
+	if err := source.Unreadable(a.Planner.ClusterName, obs.Cluster); err != nil {
 		return Observation{}, err
 	}
 	if err := observeNodes(a.Ctx, a.Brokers, &obs); err != nil {

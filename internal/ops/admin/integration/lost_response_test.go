@@ -211,7 +211,7 @@ func (s expiringSource) Do(call *model.Call) model.Result {
 // kstate is connected when it times out, but none of its reads has succeeded.
 func TestExpiringSessionsLeaveOutcomeOfStepUnknown(t *testing.T) {
 	administrator, _ := connectThroughLink(t, startUnbalancedLab(t), linkReturns)
-	administrator.Planner.Source = expiringSource{administrator.Planner.Source}
+	administrator.Planner.Znodes = expiringSource{administrator.Planner.Znodes}
 	options := newRunOptions(t)
 	options.Timeout = 100 * time.Millisecond
 

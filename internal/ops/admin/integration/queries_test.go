@@ -48,8 +48,8 @@ func (c queriedCluster) checkRounds(liveBrokers, want int) {
 	}
 }
 
-func (c queriedCluster) prepareDeletion(round *admin.SharedRound, topic string) *admin.Operation {
-	operation, err := c.admin.PrepareSharing(round, planDeletion(topic))
+func (c queriedCluster) prepareDeletion(round *admin.SharedQueryRound, topic string) *admin.Operation {
+	operation, err := c.admin.PrepareWithSharedQueries(round, planDeletion(topic))
 	if err != nil {
 		c.T.Fatal(err)
 	}
@@ -77,7 +77,7 @@ func (c queriedCluster) deleteTopic(t *testing.T, topic string) {
 
 func TestPlansShareARoundButRechecksDoNot(t *testing.T) {
 	c := startQueriedCluster(t)
-	round := &admin.SharedRound{MaxAge: time.Hour}
+	round := &admin.SharedQueryRound{MaxAge: time.Hour}
 
 	c.prepareDeletion(round, "a")
 	operation := c.prepareDeletion(round, "b")
@@ -93,7 +93,7 @@ func TestPlansShareARoundButRechecksDoNot(t *testing.T) {
 
 func TestOldRoundIsNotShared(t *testing.T) {
 	c := startQueriedCluster(t)
-	round := &admin.SharedRound{MaxAge: 0}
+	round := &admin.SharedQueryRound{MaxAge: 0}
 
 	c.prepareDeletion(round, "a")
 	c.prepareDeletion(round, "b")
