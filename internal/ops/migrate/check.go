@@ -101,15 +101,3 @@ func (c *checker) addNotChecked(what string) {
 		c.notChecked = append(c.notChecked, what)
 	}
 }
-
-// withEffect replaces the default effect of f's kind, and returns f.
-func (f *Finding) withEffect(effect string) *Finding {
-	f.Effect = effect
-	return f
-}
-
-// withFix replaces the default fix of f's kind, and returns f.
-func (f *Finding) withFix(fix string) *Finding {
-	f.Fix = fix
-	return f
-}

@@ -1,6 +1,8 @@
 package migrate
 
-import "slices"
+import (
+	"slices"
+)
 
 // A Finding is a problem or notable fact that affects a migration. The kinds are listed in
 // docs/migration-reference.md.
@@ -107,4 +109,16 @@ func (c *checker) dropFindingsOfKind(kind string) {
 
 func hasKind(findings []Finding, kind string) bool {
 	return slices.ContainsFunc(findings, func(f Finding) bool { return f.Kind == kind })
+}
+
+// withEffect replaces the default effect of f's kind, and returns f.
+func (f *Finding) withEffect(effect string) *Finding {
+	f.Effect = effect
+	return f
+}
+
+// withFix replaces the default fix of f's kind, and returns f.
+func (f *Finding) withFix(fix string) *Finding {
+	f.Fix = fix
+	return f
 }
