@@ -16,7 +16,7 @@ import (
 // RollbackFacts returns the facts that admin.Planner.RollBackMigration needs to plan the rollback of the observed
 // migration, or to refuse it.
 func RollbackFacts(seen Observation) admin.Migration {
-	b := buildStatus(seen)
+	b := runStatusBuilder(seen)
 	return admin.Migration{
 		HighestEpoch:    b.highestControllerEpoch(),
 		UnreadablePath:  b.deniedPath,

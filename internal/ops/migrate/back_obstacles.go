@@ -24,7 +24,7 @@ func (b *statusBuilder) obstacleToRollback() string {
 
 	case st.nodes.finalization != noFinalizationSeen:
 		// Finalization has at least been attempted, so stopping the controllers would lose changes.
-		return b.baseRollbackVerdict().Reason
+		return b.rollbackVerdictAfterFinalizing().Reason
 
 	case st.stall == stallForeignCluster:
 		// "KRaft controller 3000 at host:9093 has another cluster id (A) than ZooKeeper (B)"

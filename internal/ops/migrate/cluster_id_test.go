@@ -115,7 +115,7 @@ func observeBeforeTakeover(t *testing.T, controller, clusterID string) Observati
 	seen := justBegun.observation()
 	seen.Cluster.Apply(model.Znode{Path: znode.ClusterIDPath, Data: znode.EncodeClusterID(clusterID)})
 	seen.Quorum.Controllers = Controllers{{ID: 3001, Address: controller, Contact: Answered, Flag: new(withoutFlag)}}
-	seen.SuspectedEarlier = []Danger{Stalled} // a stall is reported only when it is seen a second time
+	seen.suspectedEarlier = []Danger{Stalled} // a stall is reported only when it is seen a second time
 
 	// This queries the controller for its cluster ID.
 	seen.Quorum.markForeignControllers(t.Context(), newPlaintextClient(t, controller), clusterID)

@@ -60,7 +60,7 @@ const outdatedEpoch = 0
 // is none. It tries two requests, because they need different permissions: DescribeCluster needs
 // Alter, which operators have, and Fetch needs ClusterAction, which brokers have. Kafka: ControllerApis.
 func leaderKnownTo(ctx context.Context, c *client.Client, address string) (int32, error) {
-	if described := describeClusterAt(ctx, c, address); described != nil {
+	if described := tryDescribeClusterAt(ctx, c, address); described != nil {
 		return described.ControllerID, nil
 	}
 
@@ -81,8 +81,8 @@ func leaderKnownTo(ctx context.Context, c *client.Client, address string) (int32
 	return p.CurrentLeader.LeaderID, nil
 }
 
-// describeClusterAt returns a controller's response to DescribeCluster, or nil if the request fails.
-func describeClusterAt(ctx context.Context, c *client.Client, address string) *kmsg.DescribeClusterResponse {
+// tryDescribeClusterAt returns a controller's response to DescribeCluster, or nil if the request fails.
+func tryDescribeClusterAt(ctx context.Context, c *client.Client, address string) *kmsg.DescribeClusterResponse {
 	const controllerEndpoints = 2 // Kafka: EndpointType.CONTROLLER
 	request := kmsg.NewPtrDescribeClusterRequest()
 	request.EndpointType = controllerEndpoints

@@ -52,7 +52,7 @@ func observeFlaglessLeader(t *testing.T, brokerMode Mode, records ...metadataRec
 	voters := map[string]string{votersSetting: "3001@" + address}
 	migration := queryInputsOf(seen.Cluster).migration
 	seen.Quorum = AskQuorum(t.Context(), newPlaintextClient(t, address), nil, voters, migration)
-	seen.SuspectedEarlier = []Danger{Stalled}
+	seen.suspectedEarlier = []Danger{Stalled}
 	return seen
 }
 

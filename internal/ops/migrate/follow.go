@@ -94,7 +94,7 @@ func (t *tracker) forgetResponses() {
 func (t *tracker) updateStatus(cluster *state.Cluster) *Status {
 	seen := t.last.responses
 	seen.Cluster = cluster
-	seen.SuspectedEarlier = t.suspicions.suspectedSince(time.Now().Add(-confirmInterval))
+	seen.suspectedEarlier = t.suspicions.suspectedBy(time.Now().Add(-confirmInterval))
 
 	st := StatusOf(seen)
 	t.suspicions.update(st.suspectedNow, time.Now())

@@ -33,7 +33,7 @@ const (
 	SyncNeverStarted              // no KRaft controller has reached it since it started
 	SyncLagging                   // it lacks a change that ZooKeeper has had for usualSyncDelay
 	SyncOutdated                  // it lacks a change that ZooKeeper has had for maxSyncDelay
-	SyncUnproven                  // it is up to date, but nothing shows that the active controller reaches it
+	SyncUnconfirmed               // it is up to date, but nothing shows that the active controller reaches it
 )
 
 const (
@@ -128,7 +128,7 @@ func (sample *topicSample) metadataSyncOf(metadata *kmsg.MetadataResponse) Metad
 	case slices.ContainsFunc(metadata.Topics, sample.showsCreatedTopic):
 		return SyncConfirmed
 	}
-	return SyncUnproven
+	return SyncUnconfirmed
 }
 
 // newMetadataRequest returns a request for the topics in the given sets. It creates no topic.

@@ -21,7 +21,7 @@ func (b *statusBuilder) findUnsyncedBrokers() []string {
 // findUnconfirmedBrokers returns the brokers that lack nothing, but for which only a new topic could
 // show whether the active controller reaches them.
 func (b *statusBuilder) findUnconfirmedBrokers() []string {
-	return brokerIDsForStatus(b.brokersWithSync(SyncUnproven))
+	return brokerIDsForStatus(b.brokersWithSync(SyncUnconfirmed))
 }
 
 // brokersWithSync returns the sorted IDs of the brokers in ZooKeeper mode that are in any of the given

@@ -147,8 +147,8 @@ func TestDeniedTopicDoesNotProveSync(t *testing.T) {
 
 	got := changes.metadataSyncOf(&kmsg.MetadataResponse{Topics: []kmsg.MetadataResponseTopic{denied}})
 
-	if got != SyncUnproven {
-		t.Errorf("MetadataSync = %d, want SyncUnproven (%d)", got, SyncUnproven)
+	if got != SyncUnconfirmed {
+		t.Errorf("MetadataSync = %d, want SyncUnproven (%d)", got, SyncUnconfirmed)
 	}
 }
 

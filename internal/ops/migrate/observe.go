@@ -22,8 +22,8 @@ type Observation struct {
 	LostTopics          int             // number of topics that brokers know of while ZooKeeper has none
 	LacksZooKeeperLogin bool            // kstate lacks permission to write the znodes for a rollback
 
-	// SuspectedEarlier is the suspectedNow of a Status from at least confirmInterval ago.
-	SuspectedEarlier []Danger
+	// suspectedEarlier is the suspectedNow of a Status from at least confirmInterval ago.
+	suspectedEarlier []Danger
 }
 
 // observeNodes queries the brokers and the KRaft controllers, and adds their responses to obs. It does

@@ -172,7 +172,7 @@ func (q *Quorum) markForeignControllers(ctx context.Context, c *client.Client, c
 // markIfInOtherCluster sets controller.foreignClusterID if its cluster ID isn't clusterID. It tries
 // DescribeCluster and then Fetch, because they need different permissions.
 func markIfInOtherCluster(ctx context.Context, c *client.Client, controller *Controller, clusterID string) {
-	if described := describeClusterAt(ctx, c, controller.Address); described != nil {
+	if described := tryDescribeClusterAt(ctx, c, controller.Address); described != nil {
 		if described.ClusterID != clusterID {
 			controller.foreignClusterID = described.ClusterID
 		}

@@ -37,7 +37,7 @@ func ReadStatus(ctx context.Context, src source.Source, brokers *client.Client) 
 func readStatusOnce(
 	ctx context.Context, src source.Source, brokers *client.Client, suspectedEarlier []Danger,
 ) (*Status, error) {
-	obs := Observation{SuspectedEarlier: suspectedEarlier}
+	obs := Observation{suspectedEarlier: suspectedEarlier}
 	if live, ok := src.(source.Live); ok {
 		conn, err := source.Connect(ctx, live.ZooKeeper)
 		if err != nil {

@@ -30,7 +30,7 @@ func TestStatusDetectsStallsInDualWrite(t *testing.T) {
 		},
 		{
 			name:   "nothing proves that brokers receive metadata",
-			moment: healthyDualWrite().withMetadataSync(SyncUnproven),
+			moment: healthyDualWrite().withMetadataSync(SyncUnconfirmed),
 			want: []string{
 				"Next: before you restart a broker, create a topic",
 				"--create --topic migration-check-4", // named after the KRaft epoch

@@ -25,7 +25,7 @@ func runStallCases(t *testing.T, tests []stallCase) {
 			if len(firstCheck.Dangers) > 0 {
 				t.Errorf("Dangers = %v after one check, want none", firstCheck.Dangers)
 			}
-			seen.SuspectedEarlier = firstCheck.suspectedNow
+			seen.suspectedEarlier = firstCheck.suspectedNow
 			status := StatusOf(seen)
 
 			var wantProblems []Danger

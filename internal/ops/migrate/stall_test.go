@@ -141,7 +141,7 @@ func TestSuspicionRestartsAfterCheckWithoutIt(t *testing.T) {
 	s.update([]Danger{Stalled}, start.Add(time.Second))
 	s.update([]Danger{Stalled, MetadataUndelivered}, start.Add(2*time.Second))
 
-	got := s.suspectedSince(start.Add(time.Second))
+	got := s.suspectedBy(start.Add(time.Second))
 
 	if want := []Danger{Stalled}; !slices.Equal(got, want) {
 		t.Errorf("suspectedSince(1s) = %v, want %v", got, want)

@@ -7,10 +7,10 @@ import (
 )
 
 // StatusOf returns the migration status implied by seen.
-func StatusOf(seen Observation) *Status { return buildStatus(seen).status }
+func StatusOf(seen Observation) *Status { return runStatusBuilder(seen).status }
 
 // A statusBuilder derives a Status from an Observation. Its methods return their results, and only
-// buildStatus stores them.
+// runStatusBuilder stores them.
 //
 // Most conclusions start from two znodes. A KRaft controller takes over /controller when the
 // migration begins, and /migration records how much of the metadata log has been written to
@@ -23,9 +23,9 @@ type statusBuilder struct {
 	status *Status // the result, as far as it is built
 }
 
-// buildStatus returns a builder with the finished status, from which a rollback can be planned too.
+// runStatusBuilder returns a builder with the finished status, from which a rollback can be planned too.
 // Each line may read the fields of the status that are set above it.
-func buildStatus(seen Observation) *statusBuilder {
+func runStatusBuilder(seen Observation) *statusBuilder {
 	b := newStatusBuilder(seen)
 	st := b.status
 
@@ -48,7 +48,7 @@ func buildStatus(seen Observation) *statusBuilder {
 	st.DeletesInSeconds = b.findSecondsUntilDeletion()
 	st.stall = b.findStall()
 	st.suspectedNow = b.findSuspectedDangers()
-	st.Dangers = append(st.Dangers, suspectedTwice(st.suspectedNow, seen.SuspectedEarlier)...)
+	st.Dangers = append(st.Dangers, suspectedTwice(st.suspectedNow, seen.suspectedEarlier)...)
 
 	// What the operator may do.
 	st.Finalize = b.finalizeVerdict()

@@ -6,7 +6,7 @@ import (
 	"kstate/model"
 )
 
-// This file extracts the facts that a Status keeps of an Observation. buildStatus draws the conclusions.
+// This file extracts the facts that a Status keeps of an Observation. runStatusBuilder draws the conclusions.
 
 // znodeFacts holds what ZooKeeper shows, as far as a Status needs it for its texts and verdicts.
 type znodeFacts struct {

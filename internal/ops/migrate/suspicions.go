@@ -11,7 +11,7 @@ import (
 // controller started or was elected. Such a danger is only suspected until a later check finds it too.
 //
 // ReadStatus simply checks twice. Follow checks continually, and keeps its suspicions in between. Both
-// pass the earlier result to the later check in Observation.SuspectedEarlier.
+// pass the earlier result to the later check in Observation.suspectedEarlier.
 
 // confirmInterval is the minimum interval between the two checks.
 const confirmInterval = 10 * time.Second
@@ -53,8 +53,8 @@ func (s suspicions) update(suspected []Danger, now time.Time) {
 	}
 }
 
-// suspectedSince returns the dangers that were first suspected no later than cutoff.
-func (s suspicions) suspectedSince(cutoff time.Time) []Danger {
+// suspectedBy returns the dangers that were first suspected no later than cutoff.
+func (s suspicions) suspectedBy(cutoff time.Time) []Danger {
 	var dangers []Danger
 	for d, firstSeen := range s {
 		if !firstSeen.After(cutoff) {

@@ -16,7 +16,7 @@ import (
 // rollbackVerdict says whether it is safe to roll the migration back.
 func (b *statusBuilder) rollbackVerdict() Verdict {
 	if b.status.nodes.finalization != noFinalizationSeen {
-		return b.baseRollbackVerdict()
+		return b.rollbackVerdictAfterFinalizing()
 	}
 	if hasBegun := b.kraftOwnsController() || b.mayBe(Waiting); !hasBegun {
 		return nothingToDoVerdict(b.whyNothingToRollBack())
@@ -24,9 +24,9 @@ func (b *statusBuilder) rollbackVerdict() Verdict {
 	return b.rollbackVerdictDuringMigration().withNote(b.status.lowEpochWarning())
 }
 
-// baseRollbackVerdict is the verdict once a controller has become active without
+// rollbackVerdictAfterFinalizing is the verdict once a controller has become active without
 // the migration flag, and so has tried to finalize the migration.
-func (b *statusBuilder) baseRollbackVerdict() Verdict {
+func (b *statusBuilder) rollbackVerdictAfterFinalizing() Verdict {
 	st := b.status
 	switch st.nodes.finalization {
 	case finalizationRecorded:
