@@ -27,7 +27,7 @@ func (b *statusBuilder) firstRollbackStep() string {
 		return st.afterCheckingHiddenFlags(b.restartInZooKeeperModeStep(inKRaftMode))
 	}
 
-	// If the only danger is a /migration from an earlier migration, it is enough to remove that znode.
+	// If the only danger is a /migration from an earlier migration, that is the only znode to reset.
 	if slices.Equal(st.Dangers, []Danger{MigrationLeftBehind}) {
 		return "stop all KRaft controllers, then run kstate migrate back --clean"
 	}
@@ -69,7 +69,7 @@ func (st *Status) afterCheckingHiddenFlags(step string) string {
 		"but first make sure that %s have the migration flag, which kstate cannot see. Then %s", unchecked, step)
 }
 
-// howToTellIfFinalized returns a sentence on how to find out whether the migration is finalized. Only an
+// howToTellIfFinalized returns a sentence on how to find out whether the migration is finalized. An
 // active controller can show that, so it names the first thing that keeps kstate from reaching one.
 func (b *statusBuilder) howToTellIfFinalized() string {
 	st := b.status
