@@ -52,7 +52,7 @@ func TestPastAndJournalShowWhatObserverShowed(t *testing.T) {
 // replayWholeJournal returns the frame at the end of a journal.
 func replayWholeJournal(t *testing.T, path string) *frame.Frame {
 	t.Helper()
-	journal, err := replay.Open(userfile.Path(path))
+	journal, err := replay.OpenJournalOrBundle(userfile.Path(path))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -33,7 +33,7 @@ func describeState(view *model.View) string {
 
 // loadJournal replays a journal and returns its final frame.
 func loadJournal(t *testing.T, path string) *frame.Frame {
-	source, err := replay.Open(userfile.Path(path))
+	source, err := replay.OpenJournalOrBundle(userfile.Path(path))
 	must(t, err)
 
 	var wholeJournal replay.Span

@@ -22,7 +22,7 @@ func ReplayScreen(ctx context.Context, opt replay.RecordingOptions, t TimeOption
 	if err != nil {
 		return Screen{}, err
 	}
-	loaded, err := recording.Load(recording.Span, t.HistoryBytes, recording.IsAfterOpening)
+	loaded, err := recording.Load(recording.Span, t.HistoryBytes, recording.IsPastOpeningPoint)
 	if err != nil {
 		return Screen{}, err
 	}
@@ -35,8 +35,8 @@ func ReplayScreen(ctx context.Context, opt replay.RecordingOptions, t TimeOption
 
 	// Choose the moment to show first. The operator may have asked for one, by time or by zxid.
 	notices := &loaded.Frame.Notices
-	t.start.Record = loaded.Start
-	wanted := recording.At
+	t.start.Record = loaded.StartIndex
+	wanted := recording.OpensAt
 	if wanted != nil && !wanted.IsZxid {
 		millis := wanted.Time.UnixMilli()
 		if millis >= records.At(0).At && millis <= records.At(records.N-1).At {
@@ -44,20 +44,20 @@ func ReplayScreen(ctx context.Context, opt replay.RecordingOptions, t TimeOption
 		} else {
 			notices.Add(millis, model.Warn, "there are no records around "+wanted.String()+"; showing the nearest moment")
 		}
-	} else if wanted != nil && loaded.Start > records.First {
-		t.start.Time = records.Record(loaded.Start - 1).At
+	} else if wanted != nil && loaded.StartIndex > records.First {
+		t.start.Time = records.Record(loaded.StartIndex - 1).At
 	}
 
 	const noTime = 0
-	if loaded.Remark != "" {
-		notices.Add(noTime, model.Info, loaded.Remark)
+	if loaded.OperatorNote != "" {
+		notices.Add(noTime, model.Info, loaded.OperatorNote)
 	}
 	if *notices == nil {
 		notices.Add(noTime, model.Info, "[ and ] jump between events, the log lists them, and @ jumps to a time")
 	}
 
 	// The recording's last moment serves as the present, which never changes and takes no commands.
-	end := timeline.FrameAt(&loaded.Frame, records, loaded.Last)
+	end := timeline.FrameAt(&loaded.Frame, records, loaded.LastKnownIndex)
 	tree := timeline.Znodes(end)
 	if tree == nil {
 		tree = new(znodes.New())

@@ -110,7 +110,7 @@ func addBundleSources(inv *invocation, opt *replay.BundleOptions) error {
 	}
 
 	if inv.has(journalFlag) {
-		opt.Recording = &replay.RecordingOptions{File: inv.inputFile(inv.get(journalFlag))}
+		opt.Recording = &replay.RecordingOptions{JournalOrBundle: inv.inputFile(inv.get(journalFlag))}
 	}
 	if opt.Cluster == nil {
 		if opt.Recording.BrokerConfig, err = analysisSettings(inv); err != nil {

@@ -91,7 +91,7 @@ func replayInputOptions(inv *invocation, files []string) (replay.RecordingOption
 	if len(logs) > 0 {
 		opt.Logs = inv.inputFiles(expandPatterns(slices.Concat(logs, files)))
 	} else {
-		opt.Files = inv.inputFiles(expandPatterns(files))
+		opt.AnyFiles = inv.inputFiles(expandPatterns(files))
 	}
 	return opt, nil
 }

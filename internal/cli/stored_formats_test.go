@@ -16,7 +16,7 @@ func TestStoredSettings(t *testing.T) {
 	runKstate(t, "audit --tree testdata/format2/tree.json").wantExit(exitFound).wantInStdout(clitest.RefusesProducers)
 
 	bundle := clitest.LoadHistory(t, "testdata/format2/bundle.zip")
-	end := timeline.FrameAt(&bundle.Frame, bundle.Frame.History, bundle.Last)
+	end := timeline.FrameAt(&bundle.Frame, bundle.Frame.History, bundle.LastKnownIndex)
 	snap := bundle.Snapshot(end, timeline.Znodes(end), nil)
 	if got := state.ClusterOf(snap).Health().UnderMinISR; got != 1 {
 		t.Errorf("got %d partitions under the bundle's min.insync.replicas, want 1", got)

@@ -45,7 +45,7 @@ func TestStoredJournals(t *testing.T) {
 func TestStoredLabJournalsEndInRecordedState(t *testing.T) {
 	forEachStoredFile(t, "lab.journal", 15, func(t *testing.T, path string) {
 		loaded := clitest.LoadHistory(t, path)
-		end, _ := loaded.Frame.History.Moment(loaded.Last)
+		end, _ := loaded.Frame.History.Moment(loaded.LastKnownIndex)
 		checkPartitionZnodes(t, end.Znodes, filepath.Dir(path))
 
 		type summary struct{ topics, onlinePartitions, liveBrokers, controllerEpoch int }
@@ -67,7 +67,7 @@ func TestStoredLabJournalsEndInRecordedState(t *testing.T) {
 func TestStoredScenarioJournalsEndInStuckDeletion(t *testing.T) {
 	forEachStoredFile(t, "scenario.journal", 15, func(t *testing.T, path string) {
 		loaded := clitest.LoadHistory(t, path)
-		end, _ := loaded.Frame.History.Moment(loaded.Last)
+		end, _ := loaded.Frame.History.Moment(loaded.LastKnownIndex)
 		if got := end.View.IneligibleReason("orders"); got != model.OfflineReplicas {
 			t.Errorf("the deletion of orders: got reason %v, want %v", got, model.OfflineReplicas)
 		}

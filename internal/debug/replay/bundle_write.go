@@ -16,7 +16,7 @@ import (
 // zip file for sharing.
 type Bundle struct {
 	Metadata   Versions        // the contents of versionsFile; Write adds what depends on the snapshot
-	History    *Loaded         // the history; may be nil
+	History    *LoadedHistory  // the history; may be nil
 	Snapshot   *state.Snapshot // the cluster at the end of the history
 	SnapshotAt int64           // the time of Snapshot, in Unix milliseconds
 

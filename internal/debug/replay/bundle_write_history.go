@@ -36,7 +36,7 @@ type bundleLineWriter struct {
 }
 
 // writeWarnings writes the history's warnings about damaged or missing data, dated at its start.
-func (w *bundleLineWriter) writeWarnings(loaded *Loaded) {
+func (w *bundleLineWriter) writeWarnings(loaded *LoadedHistory) {
 	oldestRecord := loaded.Frame.History.At(0)
 	for _, notice := range loaded.Frame.Notices {
 		warning := history.Record{At: oldestRecord.At, Step: &model.Log{Text: notice.Text}}
@@ -45,9 +45,9 @@ func (w *bundleLineWriter) writeWarnings(loaded *Loaded) {
 }
 
 // writeRecords writes the records that precede the last moment at which the cluster's state is known.
-func (w *bundleLineWriter) writeRecords(loaded *Loaded) {
+func (w *bundleLineWriter) writeRecords(loaded *LoadedHistory) {
 	records := loaded.Frame.History
-	for n := records.First; n < loaded.Last; n++ {
+	for n := records.First; n < loaded.LastKnownIndex; n++ {
 		record := records.Record(n)
 		line := w.masker.maskEntry(&Entry{Record: *record})
 		if tree := znodesBeforeRecord(record); tree != nil {

@@ -24,7 +24,7 @@ func (s *Source) Leadership(tp model.TopicPartition, span Span, yield func(*Line
 	p.visit = h.visit
 	p.onResult = h.attributeToCall
 
-	err = p.play(s)
+	err = p.run(s)
 	if err == nil {
 		err = h.finish()
 	}
@@ -154,7 +154,7 @@ func (h *leadershipHistory) changeLine(current *model.LeaderIsrAndControllerEpoc
 // describeChange says how current differs from the state that was printed last. If the leader logged
 // its proposal for an ISR change, the description may add how far its followers lagged.
 func (h *leadershipHistory) describeChange(current *model.LeaderIsrAndControllerEpoch) string {
-	if proposal := h.cause.announced; proposal != nil && current != nil {
+	if proposal := h.cause.proposalDetails; proposal != nil && current != nil {
 		return proposal.describe(h.printed, current)
 	}
 	return describeLeadershipChange(h.printed, current)

@@ -20,14 +20,14 @@ var errNoRecords = errors.New("no records from that time")
 // Load reads the records in the span into memory, using at most about budgetBytes. If the records
 // don't all fit, it keeps those around the first entry that satisfies isStart. If there is no such
 // entry, it keeps the latest records.
-func (s *Source) Load(span Span, budgetBytes int64, isStart func(*Entry) bool) (*Loaded, error) {
+func (s *Source) Load(span Span, budgetBytes int64, isStart func(*Entry) bool) (*LoadedHistory, error) {
 	p := &Player{from: span.From, to: span.To, forDashboard: true}
 	l := &loader{
 		player:      p,
 		isStart:     isStart,
 		budgetBytes: budgetBytes,
 		history:     history.New(budgetBytes),
-		result: &Loaded{
+		result: &LoadedHistory{
 			Frame:        frame.Frame{Mode: s.Mode, ReadOnly: true, Source: s.Name},
 			warningKinds: map[string]string{},
 		},
@@ -35,7 +35,7 @@ func (s *Source) Load(span Span, budgetBytes int64, isStart func(*Entry) bool) (
 	p.visit = l.visit
 	p.onResult = l.history.SetResult
 
-	if err := p.play(s); err != nil {
+	if err := p.run(s); err != nil {
 		return nil, err
 	}
 	if l.count == 0 {
@@ -54,7 +54,7 @@ type loader struct {
 	budgetBytes int64
 
 	history *history.History
-	result  *Loaded
+	result  *LoadedHistory
 
 	count     int // the number of records appended, and so the index of the next one
 	lastKnown lastKnownTracker
@@ -104,7 +104,7 @@ func (l *loader) addRecord(r history.Record) {
 }
 
 // finish ends the history and returns the result.
-func (l *loader) finish() *Loaded {
+func (l *loader) finish() *LoadedHistory {
 	p := l.player
 	l.addRecord(history.Record{Position: p.position + 1, At: p.now, Input: &history.ReplayEnd{}})
 
@@ -117,10 +117,10 @@ func (l *loader) finish() *Loaded {
 		result.Frame.Notices.Add(p.now, model.Warn, BeginningDoesNotFit)
 	}
 
-	result.Last = l.lastKnown.indexWithin(firstKept, l.count-1)
-	result.Start = result.Last
+	result.LastKnownIndex = l.lastKnown.indexWithin(firstKept, l.count-1)
+	result.StartIndex = result.LastKnownIndex
 	if l.foundStart {
-		result.Start = l.startIndex
+		result.StartIndex = l.startIndex
 	}
 	return result
 }

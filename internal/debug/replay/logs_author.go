@@ -122,8 +122,8 @@ func (c *logCluster) recordKindOfLog(a *author, message string) {
 
 	// The controller's network client uses a controller's prefix too, but writes to server.log.
 	isFromServerLog := strings.HasPrefix(message, "targetBrokerId=")
-	if !isFromServerLog && len(c.hasControllerLog) < maxAuthors {
-		c.hasControllerLog[a.who] = true
+	if !isFromServerLog && len(c.controllersWithLog) < maxAuthors {
+		c.controllersWithLog[a.who] = true
 	}
 }
 

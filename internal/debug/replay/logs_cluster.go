@@ -23,8 +23,8 @@ type logCluster struct {
 	entry Entry
 
 	// Which kinds of logs have been seen so far.
-	hasStateChangeLog bool            // from any broker
-	hasControllerLog  map[string]bool // the authors seen in a controller.log, such as "controller 1"
+	hasStateChangeLog  bool            // from any broker
+	controllersWithLog map[string]bool // the authors seen in a controller.log, such as "controller 1"
 
 	// State that the cluster model has no place for. Times are Unix milliseconds.
 	proposals     isrProposals                   // the ISR changes whose outcome isn't known yet
@@ -44,7 +44,7 @@ func newLogCluster(p *Player, extent triage.Extent, confirming map[int32]bool) *
 		player:                p,
 		extent:                extent,
 		authors:               authorCache{},
-		hasControllerLog:      map[string]bool{},
+		controllersWithLog:    map[string]bool{},
 		proposals:             isrProposals{confirming: confirming, unconfirmed: map[model.TopicPartition]*isrChange{}},
 		deletedTopics:         map[string]bool{},
 		changedAt:             map[model.TopicPartition]int64{},

@@ -23,7 +23,7 @@ var (
 // "Currently active brokers in the cluster: Set(1, 2, 3)".
 func (c *logCluster) handleActiveBrokers(text string, m []string) {
 	ids := logtext.Numbers(m[1])
-	c.remark(text)
+	c.emitRemark(text)
 
 	for _, id := range c.LiveOrShuttingDown() {
 		c.RemoveBroker(id)
@@ -47,7 +47,7 @@ var electedRule = regexpRule("successfully elected as the controller", `^(?:. Ep
 func (c *logCluster) handleElected(text string, m []string) {
 	id := strings.Fields(text)[0]
 	epoch := m[1] // empty in old releases
-	c.remark(text)
+	c.emitRemark(text)
 
 	c.controller = activeController(id, epoch)
 	c.triage.NoteElection(c.line, c.controller.Epoch)
@@ -66,7 +66,7 @@ func (c *logCluster) handleResigned(text string, _ []string) {
 	c.triage.NoteResignation(c.line)
 
 	if c.controller.Status != model.ControllerActive {
-		c.remark(text)
+		c.emitRemark(text)
 		return
 	}
 
@@ -74,7 +74,7 @@ func (c *logCluster) handleResigned(text string, _ []string) {
 	if authorID != c.controller.ID {
 		return
 	}
-	c.remark(text)
+	c.emitRemark(text)
 	c.controller = model.ControllerStatus{Status: model.ControllerAbsent, ID: model.NoBroker, Epoch: c.controller.Epoch}
 }
 
@@ -84,7 +84,7 @@ var shutdownStartRule = regexpRule("Shutting down broker ", `^\d+`,
 // handleShutdownStart handles "Shutting down broker 2", which starts a controlled shutdown.
 func (c *logCluster) handleShutdownStart(text string, m []string) {
 	broker := logtext.Number(m[0]) // The pattern matches only the ID.
-	c.remark(text)
+	c.emitRemark(text)
 	c.triage.NoteControlledShutdown(broker)
 }
 
@@ -94,7 +94,7 @@ var newTopicsRule = regexpRule("New topics: ", `^\[\w*\(([^)]+)`,
 // handleNewTopics handles "New topics: [Set(orders, payments)], ...". It shows only the names.
 func (c *logCluster) handleNewTopics(_ string, m []string) {
 	names := m[1]
-	c.remark("New topics: " + names)
+	c.emitRemark("New topics: " + names)
 }
 
 var leaderElectionStartRule = regexpRule("replica leader election ", `^(?:\(\w+\) )?for partitions [\w[]`,
@@ -103,5 +103,5 @@ var leaderElectionStartRule = regexpRule("replica leader election ", `^(?:\(\w+\
 // handleLeaderElectionStart handles "... replica leader election for partitions orders-0". Later lines have
 // the results.
 func (c *logCluster) handleLeaderElectionStart(text string, _ []string) {
-	c.remark(text)
+	c.emitRemark(text)
 }

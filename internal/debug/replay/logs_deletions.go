@@ -23,7 +23,7 @@ var deletionRequestsRule = regexpRule("Starting topic deletion for topics ", `^(
 // requested deletions and those that were already queued.
 func (c *logCluster) handleDeletionRequests(text string, m []string) {
 	topics := topicList(m[1])
-	c.remark(text)
+	c.emitRemark(text)
 
 	// If a single topic is new, this line is its request. If there are several, some may have been
 	// requested before the logs begin.
@@ -54,7 +54,7 @@ var deletionsInheritedRule = regexpRule("List of topics to be deleted:", `^ ?([\
 func (c *logCluster) handleDeletionsInherited(text string, m []string) {
 	topics := topicList(m[1])
 	if topics != "" {
-		c.remark(text)
+		c.emitRemark(text)
 	}
 
 	if topics.isComplete() {
@@ -71,7 +71,7 @@ var deletionDoneRule = regexpRule("Deletion of topic ", `^([\w.-]+) successfully
 // handleDeletionDone handles "Deletion of topic a successfully completed".
 func (c *logCluster) handleDeletionDone(text string, m []string) {
 	topic := m[1]
-	c.remark(text)
+	c.emitRemark(text)
 	c.completeDeletion(topic)
 }
 
@@ -90,7 +90,7 @@ func (c *logCluster) handleRemovalFromCache(text string, m []string) {
 	// If a controller's log covers the topic, rely on that instead.
 	inControllerLog := c.IsQueued(topic) || c.hasReplicaStates(topic)
 	if !inControllerLog {
-		c.remark(text)
+		c.emitRemark(text)
 		c.completeDeletion(topic)
 	}
 }

@@ -26,7 +26,7 @@ var ineligibleTopicsRule = regexpRule("List of topics ineligible for deletion:",
 func (c *logCluster) handleIneligibleTopics(text string, m []string) {
 	ineligible := topicList(m[1])
 	if ineligible != "" {
-		c.remark(text)
+		c.emitRemark(text)
 	}
 
 	// A topic that is being reassigned would be listed, so the reassignments of other topics are over.
@@ -58,7 +58,7 @@ var deletionsHaltedRule = regexpRule("Halted deletion of topics ", `^([\w.,-]+)(
 func (c *logCluster) handleDeletionsHalted(text string, m []string) {
 	topics := topicList(m[1])
 	reason := haltReasons[m[2]]
-	c.remark(text)
+	c.emitRemark(text)
 
 	for _, topic := range topics.names() {
 		c.recordHalt(topic, reason)
@@ -83,7 +83,7 @@ var deletionPostponedRule = regexpRule("Not retrying deletion of topic ", `^([\w
 // so any reason that was logged earlier stands.
 func (c *logCluster) handleDeletionPostponed(_ string, m []string) {
 	topic := m[1]
-	c.remark(fmt.Sprintf("the deletion of %s is put off, because the topic is marked as ineligible: "+
+	c.emitRemark(fmt.Sprintf("the deletion of %s is put off, because the topic is marked as ineligible: "+
 		"a replica is offline or was not deleted, or a partition is being reassigned", topic))
 	c.recordPendingDeletion(topic).Halted = true
 }
@@ -140,7 +140,7 @@ var deletionRetryRule = regexpRule("Retrying delet", `^(?:e topic for|ion of) to
 //	Retrying deletion of topic t ...      (not shown)
 func (c *logCluster) handleDeletionRetry(text string, m []string) {
 	if strings.Contains(text, "Retrying delete topic") {
-		c.remark(text)
+		c.emitRemark(text)
 	}
 	c.handleUndeletedReplicas(text, m)
 }
@@ -182,7 +182,7 @@ func (c *logCluster) followReplicaDeletion(topic string, broker int32, state str
 	}
 
 	// This controller's controller.log, if it was supplied, gives the same facts to the handlers above.
-	if c.hasControllerLog[c.entry.Who] {
+	if c.controllersWithLog[c.entry.Who] {
 		return
 	}
 

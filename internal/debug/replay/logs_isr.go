@@ -104,7 +104,7 @@ func isControllerRejection(message string) bool {
 func (c *logCluster) emitISRFailure(tp model.TopicPartition, description string) {
 	text := tp.String() + ": " + description
 	c.entry.failure = &triage.Failure{Partition: tp, Logged: text, Meaning: text, What: text}
-	c.remark(text)
+	c.emitRemark(text)
 }
 
 var controllerISRWriteRule = regexpRule("ISR for partition ",

@@ -55,7 +55,7 @@ func (c *logCluster) emitISRChange(change *isrChange, before, after *model.Leade
 	}
 
 	entry := change.entry
-	entry.announced = change.details
+	entry.proposalDetails = change.details
 	entry.Step = &model.Log{Logger: "kafka", Level: model.Info, Text: change.tp.String() + ": " + text}
 	c.playAndTrackDeletions(c.player, entry)
 }

@@ -49,7 +49,7 @@ func addIfConfirming(confirming map[int32]bool, text string) {
 
 // addProposal keeps a leader's proposal until its outcome is known.
 func (c *logCluster) addProposal(proposal *isrChange) {
-	c.applyAssumedProposal()
+	c.applyAssumedISRChange()
 
 	if c.proposals.confirming[proposal.leader] {
 		c.proposals.unconfirmed[proposal.tp] = proposal
@@ -67,7 +67,7 @@ func (c *logCluster) takeProposal(tp model.TopicPartition, leader int32) *isrCha
 	}
 
 	// The line isn't about the assumed proposal, so that one hasn't failed.
-	c.applyAssumedProposal()
+	c.applyAssumedISRChange()
 
 	if unconfirmed := c.proposals.unconfirmed[tp]; unconfirmed != nil && unconfirmed.leader == leader {
 		delete(c.proposals.unconfirmed, tp)
@@ -76,9 +76,9 @@ func (c *logCluster) takeProposal(tp model.TopicPartition, leader int32) *isrCha
 	return nil
 }
 
-// applyAssumedProposal applies the proposal that is assumed to succeed, if there is one. It is
+// applyAssumedISRChange applies the proposal that is assumed to succeed, if there is one. It is
 // called when a later line or the end of the logs shows that no failure followed the proposal.
-func (c *logCluster) applyAssumedProposal() {
+func (c *logCluster) applyAssumedISRChange() {
 	if assumed := c.proposals.assumed; assumed != nil {
 		c.proposals.assumed = nil
 		c.applyISRChange(assumed)

@@ -22,7 +22,7 @@ func (c *logCluster) read(line *kafkalog.Line) {
 	c.line = line
 	c.entry = Entry{Record: history.Record{At: line.At}}
 	if c.player.isPastEnd(line.At) {
-		c.applyAssumedProposal()
+		c.applyAssumedISRChange()
 		c.player.stopEarly()
 		return
 	}
@@ -37,10 +37,10 @@ func (c *logCluster) read(line *kafkalog.Line) {
 
 	message := c.readAuthor(text)
 	if result, consumed := c.triage.Read(line, message); consumed {
-		c.applyAssumedProposal()
+		c.applyAssumedISRChange()
 		c.emitTriageResult(result)
 	} else if rule, submatches := lineRules.Match(message); rule != nil {
-		c.applyAssumedProposal()
+		c.applyAssumedISRChange()
 		rule.Read(c, message, submatches)
 	}
 }
@@ -48,7 +48,7 @@ func (c *logCluster) read(line *kafkalog.Line) {
 // emitTriageResult emits the remarks and the failure, if any, that triage found in the current line.
 func (c *logCluster) emitTriageResult(result triage.Reading) {
 	for _, text := range result.Remarks {
-		c.remark(text)
+		c.emitRemark(text)
 	}
 
 	failure := result.Failure
@@ -77,8 +77,8 @@ func (c *logCluster) playStep(step model.Step) {
 	c.playAndTrackDeletions(c.player, e)
 }
 
-// remark emits an entry for the current line that only shows text, shortened and with any secrets masked.
-func (c *logCluster) remark(text string) {
+// emitRemark emits an entry for the current line that only shows text, shortened and with any secrets masked.
+func (c *logCluster) emitRemark(text string) {
 	e := c.entry
 	e.Input = &model.Remarked{Text: logtext.Shown(text)}
 	c.player.emit(e)

@@ -64,7 +64,7 @@ func (c *logCluster) handleBrokerConnected(text string, _ []string) {
 	failedFor := time.Duration(c.entry.At-c.failingSince[l]) * time.Millisecond
 	delete(c.failingSince, l)
 	c.triage.NoteReached(c.line, l.broker)
-	c.remark(fmt.Sprintf("controller %d reached broker %d after %v, so that warning is over",
+	c.emitRemark(fmt.Sprintf("controller %d reached broker %d after %v, so that warning is over",
 		l.controller, l.broker, failedFor))
 }
 
@@ -77,7 +77,7 @@ func (c *logCluster) forgetFailingLinks(isAbandoned func(link) bool) {
 func (c *logCluster) reportFailingLinks() {
 	c.entry = Entry{Record: history.Record{At: c.player.now}}
 	for _, l := range slices.SortedFunc(maps.Keys(c.failingSince), compareLinks) {
-		c.remark(fmt.Sprintf("the logs end, and do not show that controller %d reached broker %d after its warning",
+		c.emitRemark(fmt.Sprintf("the logs end, and do not show that controller %d reached broker %d after its warning",
 			l.controller, l.broker))
 	}
 }

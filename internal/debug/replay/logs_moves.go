@@ -25,7 +25,7 @@ var assignmentUpdateRule = regexpRule("updated assignment of partition ", `^`+lo
 func (c *logCluster) handleAssignmentUpdate(text string, m []string) {
 	tp := logtext.Partition(m[1])
 	fields := scanStateFields(text)
-	c.remark(text)
+	c.emitRemark(text)
 	c.updateReplicas(tp, fields.replicas())
 
 	if assignment, inProgress := parseReassignment(text); inProgress {
@@ -55,7 +55,7 @@ func (c *logCluster) handleReassignmentInProgress(text string, m []string) {
 
 	// Without this controller's controller.log, the reassignment's end might not show, and it would
 	// seem to be stuck.
-	if !c.hasControllerLog[c.entry.Who] {
+	if !c.controllersWithLog[c.entry.Who] {
 		return
 	}
 	if assignment, inProgress := parseReassignment(text); inProgress {

@@ -83,7 +83,7 @@ func (l *playableLogs) playLines(p *Player, cluster *logCluster) error {
 	}
 
 	// If the last line proposed an ISR change, no failure has followed it.
-	cluster.applyAssumedProposal()
+	cluster.applyAssumedISRChange()
 	return err
 }
 
@@ -106,7 +106,7 @@ func (l *playableLogs) summarize(cluster *logCluster) []frame.SummaryEntry {
 		Extent:           cluster.extent,
 		Ends:             l.logs.Ends(),
 		StateChanges:     cluster.hasStateChangeLog,
-		Controller:       len(cluster.hasControllerLog) > 0,
+		Controller:       len(cluster.controllersWithLog) > 0,
 		Damaged:          cluster.player.warningCount > 0,
 		OmittedRotations: l.logs.OmittedRotations,
 	})

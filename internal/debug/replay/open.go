@@ -19,9 +19,9 @@ import (
 // ErrNotAlone reports that a journal or a bundle was given together with other files.
 var ErrNotAlone = errors.New("a journal or a bundle is replayed by itself: give no other file")
 
-// Open opens a journal or a bundle. It may have been put in another archive, extracted, or supplied
+// OpenJournalOrBundle opens a journal or a bundle. It may have been put in another archive, extracted, or supplied
 // through a pipe.
-func Open(input userfile.Source) (*Source, error) {
+func OpenJournalOrBundle(input userfile.Source) (*Source, error) {
 	if source, err := openPlainJournal(input); err == nil {
 		return source, nil
 	}

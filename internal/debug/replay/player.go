@@ -50,8 +50,8 @@ type clusterState interface {
 // errStopPlayback ends playback early because the consumer has all that it wants. It is not a failure.
 var errStopPlayback = errors.New("the rest is not wanted")
 
-// play plays s until it ends, fails or is stopped.
-func (p *Player) play(s *Source) error {
+// run plays s until it ends, fails or is stopped.
+func (p *Player) run(s *Source) error {
 	p.cluster = newPartialCluster() // until the source installs its own
 	p.ctx = cmp.Or(s.ctx, context.Background())
 

@@ -15,10 +15,10 @@ import (
 // RecordingOptions specifies which recording to open and which part of it to use.
 type RecordingOptions struct {
 	// The recording. Set one of these four fields.
-	File          userfile.Source   // a journal or a bundle
-	Files         []userfile.Source // a journal, a bundle or Kafka's logs, recognized by their contents
-	Logs          []userfile.Source // Kafka's log files
-	ZooKeeperData []userfile.Source // ZooKeeper's snapshots and transaction logs
+	JournalOrBundle userfile.Source   // a journal or a bundle
+	AnyFiles        []userfile.Source // a journal, a bundle or Kafka's logs, recognized by their contents
+	Logs            []userfile.Source // Kafka's log files
+	ZooKeeperData   []userfile.Source // ZooKeeper's snapshots and transaction logs
 
 	// The part to use. From, To and At are as the user typed them: a date and time, a time of day
 	// such as "14:30" or, for ZooKeeper's data only, a zxid.
@@ -37,8 +37,8 @@ type RecordingOptions struct {
 // A Recording is an opened Source together with the time range and starting point that the user chose.
 type Recording struct {
 	*Source
-	Span Span           // the range that the options From and To select
-	At   *source.Moment // the time or zxid at which the dashboard opens; nil for the end
+	Span    Span           // the range that the options From and To select
+	OpensAt *source.Moment // the time or zxid at which the dashboard opens; nil for the end
 }
 
 // OpenRecording opens the recording that opt specifies. It returns a source.EmptyRangeError if
@@ -66,7 +66,7 @@ func OpenRecording(ctx context.Context, opt RecordingOptions) (*Recording, error
 	if err != nil {
 		return nil, err
 	}
-	return &Recording{Source: s, Span: span, At: at}, nil
+	return &Recording{Source: s, Span: span, OpensAt: at}, nil
 }
 
 // openSource opens the journal, bundle or Kafka logs that opt specifies.
@@ -75,20 +75,20 @@ func openSource(ctx context.Context, opt RecordingOptions) (*Source, error) {
 	switch {
 	case opt.Logs != nil:
 		return Logs(ctx, opt.Logs, topic, time.Local, opt.Notify)
-	case opt.Files != nil:
-		return openAnyFiles(ctx, opt.Files, kafkalog.Options{Zone: time.Local, About: topic}, opt.Notify)
+	case opt.AnyFiles != nil:
+		return openAnyFiles(ctx, opt.AnyFiles, kafkalog.Options{Zone: time.Local, About: topic}, opt.Notify)
 	}
-	return Open(opt.File)
+	return OpenJournalOrBundle(opt.JournalOrBundle)
 }
 
-// IsAfterOpening reports whether e comes after r.At, the point in the recording where the dashboard opens.
+// IsPastOpeningPoint reports whether e comes after r.At, the point in the recording where the dashboard opens.
 // It returns false if r.At is nil.
-func (r *Recording) IsAfterOpening(e *Entry) bool {
-	if r.At == nil {
+func (r *Recording) IsPastOpeningPoint(e *Entry) bool {
+	if r.OpensAt == nil {
 		return false
 	}
-	if !r.At.IsZxid {
-		return e.At > r.At.Time.UnixMilli()
+	if !r.OpensAt.IsZxid {
+		return e.At > r.OpensAt.Time.UnixMilli()
 	}
 
 	// Only writes have a zxid, which they store as text.
@@ -97,5 +97,5 @@ func (r *Recording) IsAfterOpening(e *Entry) bool {
 		return false
 	}
 	parsed, err := source.ParseMoment(write.Zxid)
-	return err == nil && parsed.Zxid > r.At.Zxid
+	return err == nil && parsed.Zxid > r.OpensAt.Zxid
 }

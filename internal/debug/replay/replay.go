@@ -42,8 +42,8 @@ type Entry struct {
 	WarningKind string
 
 	// These are set only for entries from Kafka's logs.
-	failure   *triage.Failure     // the warning or error that was logged, if any
-	announced *isrProposalDetails // what the leader logged when it proposed this ISR change, if anything
+	failure         *triage.Failure     // the warning or error that was logged, if any
+	proposalDetails *isrProposalDetails // what the leader logged when it proposed this ISR change, if anything
 }
 
 // isRecordingWarning reports whether e warns that a part of the recording is damaged or missing.
@@ -55,6 +55,6 @@ type Span struct{ From, To int64 }
 // EndMillis plays s and returns the time of its last record in Unix milliseconds.
 func (s *Source) EndMillis() (int64, error) {
 	p := &Player{visit: func(*Entry) error { return nil }}
-	err := p.play(s)
+	err := p.run(s)
 	return p.now, err
 }

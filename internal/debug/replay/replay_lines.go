@@ -33,7 +33,7 @@ func (p *Player) playAsLines(s *Source, put pipeline.Put[*Line]) error {
 		textBytes := len(line.What)
 		return put(line, textBytes)
 	}
-	return p.play(s)
+	return p.run(s)
 }
 
 // emitIfStepFailed emits a failed step a second time, with its result. The first entry for a step is

@@ -67,7 +67,7 @@ func openTransactions(ctx context.Context, opt RecordingOptions) (*Recording, er
 		openingZxid: data.Moment.Zxid,
 	}
 	s := &Source{Name: data.Dir.String(), Mode: frame.TraceMode, Play: h.playTo, ctx: ctx}
-	return &Recording{Source: s, Span: shown, At: opensAt}, nil
+	return &Recording{Source: s, Span: shown, OpensAt: opensAt}, nil
 }
 
 // rangeStartMillis returns the time at which opt's range starts, if the user gave a time and not a zxid.

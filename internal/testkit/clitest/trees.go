@@ -33,8 +33,8 @@ func TreeFile(t *testing.T, name string) string {
 }
 
 // LoadHistory loads the entire recorded history at path.
-func LoadHistory(t *testing.T, path string) *replay.Loaded {
-	source, err := replay.Open(userfile.Path(path))
+func LoadHistory(t *testing.T, path string) *replay.LoadedHistory {
+	source, err := replay.OpenJournalOrBundle(userfile.Path(path))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -109,7 +109,7 @@ func FuzzBundle(f *testing.F) {
 // replayRecording reads a journal or bundle both line by line, as the text output does, and into
 // memory, as the dashboard does. It ignores errors.
 func replayRecording(data string) {
-	source, err := replay.Open(stream(data))
+	source, err := replay.OpenJournalOrBundle(stream(data))
 	if err != nil {
 		return
 	}

@@ -35,7 +35,7 @@ func writeBundle(t *testing.T, opt replay.BundleOptions) (bundle *replay.Source,
 
 	path := filepath.Join(t.TempDir(), "bundle")
 	mustSucceed(os.WriteFile(path, zipped.Bytes(), 0o600))
-	return must(replay.Open(userfile.Path(path))), text
+	return must(replay.OpenJournalOrBundle(userfile.Path(path))), text
 }
 
 // A bundle never has passwords, and has no names if they are masked. It must still show the cluster.

@@ -117,18 +117,20 @@ func wantLines(t *testing.T, got []*replay.Line, phrases ...string) {
 }
 
 // loadLatest loads as many of the latest records as fit into maxBytes.
-func loadLatest(source *replay.Source, maxBytes int64) (*replay.Loaded, error) {
+func loadLatest(source *replay.Source, maxBytes int64) (*replay.LoadedHistory, error) {
 	return source.Load(replay.Span{}, maxBytes, func(*replay.Entry) bool { return false })
 }
 
 // ampleBytes is enough memory for any recording in these tests.
 const ampleBytes = 1 << 30
 
-func loadAll(source *replay.Source) *replay.Loaded { return must(loadLatest(source, ampleBytes)) }
+func loadAll(source *replay.Source) *replay.LoadedHistory {
+	return must(loadLatest(source, ampleBytes))
+}
 
 // lastMoment returns the last known state of the cluster in source.
 func lastMoment(source *replay.Source) *history.Moment {
 	loaded := loadAll(source)
-	moment, _ := loaded.Frame.History.Moment(loaded.Last)
+	moment, _ := loaded.Frame.History.Moment(loaded.LastKnownIndex)
 	return moment
 }

@@ -49,14 +49,14 @@ func recordHangingDeletion(t *testing.T) string {
 // maskedBundleOf writes a bundle of the journal at path, with the given kinds of names masked.
 func maskedBundleOf(t *testing.T, path string, masked ...string) (bundle *replay.Source, text string) {
 	return writeBundle(t, replay.BundleOptions{
-		Recording: &replay.RecordingOptions{File: userfile.Path(path)},
+		Recording: &replay.RecordingOptions{JournalOrBundle: userfile.Path(path)},
 		Metadata:  replay.Versions{Masked: masked},
 	})
 }
 
 func TestJournalOfHangingDeletion(t *testing.T) {
 	path := recordHangingDeletion(t)
-	source := must(replay.Open(userfile.Path(path)))
+	source := must(replay.OpenJournalOrBundle(userfile.Path(path)))
 	transitions := sortedTransitions(t, source)
 
 	t.Run("ends with the deletion waiting", func(t *testing.T) {
@@ -123,7 +123,7 @@ func TestJournalOfAbandonedDeletion(t *testing.T) {
 			return f.Controller.Epoch == 2 && f.Run == frame.Paused
 		})
 	})
-	source := must(replay.Open(userfile.Path(path)))
+	source := must(replay.OpenJournalOrBundle(userfile.Path(path)))
 
 	t.Run("replay drops the same step", func(t *testing.T) {
 		history := loadAll(source).Frame.History

@@ -47,20 +47,20 @@ func openEdited(t *testing.T, path, from, to string) *replay.Source {
 
 	editedPath := filepath.Join(t.TempDir(), "edited")
 	mustSucceed(os.WriteFile(editedPath, edited.Bytes(), 0o600))
-	return must(replay.Open(userfile.Path(editedPath)))
+	return must(replay.OpenJournalOrBundle(userfile.Path(editedPath)))
 }
 
 // PowerShell and Notepad add a byte order mark when they save a decompressed journal.
 func TestJournalWithByteOrderMarkShowsSameLines(t *testing.T) {
 	path := recordSimulation(t, 1)
-	want := linesAsJSON(t, must(replay.Open(userfile.Path(path))))
+	want := linesAsJSON(t, must(replay.OpenJournalOrBundle(userfile.Path(path))))
 
 	for _, marked := range []encoding.Encoding{unicode.UTF8BOM, unicode.UTF16(unicode.LittleEndian, unicode.UseBOM)} {
 		saved := must(marked.NewEncoder().String(readGzip(path)))
 		savedPath := filepath.Join(t.TempDir(), "saved")
 		mustSucceed(os.WriteFile(savedPath, []byte(saved), 0o600))
 
-		checkSameLines(t, "listing", linesAsJSON(t, must(replay.Open(userfile.Path(savedPath)))), want)
+		checkSameLines(t, "listing", linesAsJSON(t, must(replay.OpenJournalOrBundle(userfile.Path(savedPath)))), want)
 	}
 }
 
@@ -93,7 +93,7 @@ func TestJournalShowsSameHistoryIfEngineDiverges(t *testing.T) {
 			t.Run(fmt.Sprintf("%s, seed %d", divergence.name, seed), func(t *testing.T) {
 				path := recordSimulation(t, seed)
 
-				original := must(replay.Open(userfile.Path(path)))
+				original := must(replay.OpenJournalOrBundle(userfile.Path(path)))
 				diverging := divergence.open(t, path)
 
 				checkSameLines(t, "listing", linesAsJSON(t, diverging), linesAsJSON(t, original))
@@ -114,12 +114,12 @@ func linesAsJSON(t *testing.T, source *replay.Source) (lines []string) {
 // state at that record, which the records alone don't give.
 func TestForkFailsOnlyAfterEngineDiverges(t *testing.T) {
 	path := recordHangingDeletion(t)
-	original := loadAll(must(replay.Open(userfile.Path(path))))
+	original := loadAll(must(replay.OpenJournalOrBundle(userfile.Path(path))))
 	diverging := loadAll(openDivergingMidEvent(t, path))
 
 	t.Run("original journal", func(t *testing.T) {
-		checkForkSucceeds(t, original, original.Last)
-		if note := original.Remark; note != "" {
+		checkForkSucceeds(t, original, original.LastKnownIndex)
+		if note := original.OperatorNote; note != "" {
 			t.Errorf("got the note %q for the operator, want none", note)
 		}
 	})
@@ -130,7 +130,7 @@ func TestForkFailsOnlyAfterEngineDiverges(t *testing.T) {
 	})
 
 	t.Run("after the divergence", func(t *testing.T) {
-		_, err := debugger.ForkAt(diverging.Frame.History, diverging.Last)
+		_, err := debugger.ForkAt(diverging.Frame.History, diverging.LastKnownIndex)
 
 		const want = "takes other steps than the recorded one, from record"
 		if err == nil || !strings.Contains(err.Error(), want) {
@@ -141,7 +141,7 @@ func TestForkFailsOnlyAfterEngineDiverges(t *testing.T) {
 	t.Run("operator is told in advance", func(t *testing.T) {
 		// On the dashboard, the key L forks the recorded controller. A note says that it can't here.
 		const wantNote = "L starts a new controller"
-		if note := diverging.Remark; !strings.Contains(note, wantNote) {
+		if note := diverging.OperatorNote; !strings.Contains(note, wantNote) {
 			t.Errorf("got the note %q for the operator, want one with %q", note, wantNote)
 		}
 	})
@@ -153,7 +153,7 @@ func TestForkFailsOnlyAfterEngineDiverges(t *testing.T) {
 	})
 }
 
-func checkForkSucceeds(t *testing.T, loaded *replay.Loaded, record int) {
+func checkForkSucceeds(t *testing.T, loaded *replay.LoadedHistory, record int) {
 	t.Helper()
 	fork, err := debugger.ForkAt(loaded.Frame.History, record)
 	if err != nil {

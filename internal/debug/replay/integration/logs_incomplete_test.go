@@ -24,7 +24,7 @@ func TestEmptyFileIsReportedAsEmpty(t *testing.T) {
 	files := []userfile.Source{userfile.Stream("server.log", strings.NewReader(""))}
 	discardMessages := func(string) {}
 
-	_, err := replay.OpenRecording(t.Context(), replay.RecordingOptions{Files: files, Notify: discardMessages})
+	_, err := replay.OpenRecording(t.Context(), replay.RecordingOptions{AnyFiles: files, Notify: discardMessages})
 
 	if want := "server.log is empty"; err == nil || err.Error() != want {
 		t.Errorf("got the error %v, want %q", err, want)
