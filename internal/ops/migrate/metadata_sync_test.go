@@ -148,7 +148,7 @@ func TestDeniedTopicDoesNotProveSync(t *testing.T) {
 	got := changes.metadataSyncOf(&kmsg.MetadataResponse{Topics: []kmsg.MetadataResponseTopic{denied}})
 
 	if got != SyncUnconfirmed {
-		t.Errorf("MetadataSync = %d, want SyncUnproven (%d)", got, SyncUnconfirmed)
+		t.Errorf("MetadataSync = %d, want SyncUnconfirmed (%d)", got, SyncUnconfirmed)
 	}
 }
 

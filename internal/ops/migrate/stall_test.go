@@ -144,6 +144,6 @@ func TestSuspicionRestartsAfterCheckWithoutIt(t *testing.T) {
 	got := s.suspectedBy(start.Add(time.Second))
 
 	if want := []Danger{Stalled}; !slices.Equal(got, want) {
-		t.Errorf("suspectedSince(1s) = %v, want %v", got, want)
+		t.Errorf("suspectedBy(1s) = %v, want %v", got, want)
 	}
 }
