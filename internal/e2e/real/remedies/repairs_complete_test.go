@@ -59,7 +59,7 @@ func TestEveryRemedyThatEditsHasARow(t *testing.T) {
 // findEditingRemedies returns the names of the functions, variables and rule kinds in package rules
 // that use one of the editingActions.
 func findEditingRemedies(t *testing.T) map[string]bool {
-	found := map[string]bool{}
+	finder := editFinder{found: map[string]bool{}, declared: map[string]bool{}}
 	paths, _ := filepath.Glob(clitest.ProjectRoot + "internal/diagnose/rules/*.go")
 	for _, path := range paths {
 		if strings.HasSuffix(path, "_test.go") {
@@ -69,9 +69,16 @@ func findEditingRemedies(t *testing.T) map[string]bool {
 		if err != nil {
 			t.Fatal(err)
 		}
-		ast.Walk(editFinder{found: found}, file)
+		ast.Walk(finder, file)
 	}
-	return found
+
+	// The remedies that use a renamed action would otherwise escape.
+	for _, action := range editingActions {
+		if !finder.declared[action] {
+			t.Errorf("package rules has no %s; if it was renamed, rename it in editingActions too", action)
+		}
+	}
+	return finder.found
 }
 
 // An editFinder is the ast.Visitor of findEditingRemedies. It is passed by value, so a change of
@@ -79,15 +86,18 @@ func findEditingRemedies(t *testing.T) map[string]bool {
 type editFinder struct {
 	enclosing string // the function, top-level variable or rule kind that contains the node
 	found     map[string]bool
+	declared  map[string]bool // all functions and top-level variables
 }
 
 func (v editFinder) Visit(node ast.Node) ast.Visitor {
 	switch n := node.(type) {
 	case *ast.FuncDecl:
 		v.enclosing = n.Name.Name
+		v.declared[v.enclosing] = true
 	case *ast.ValueSpec:
 		if v.enclosing == "" {
 			v.enclosing = n.Names[0].Name
+			v.declared[v.enclosing] = true
 		}
 	case *ast.CompositeLit:
 		if kind := kindOfRule(n); kind != "" {

@@ -55,7 +55,7 @@ var configRepairs = []repairCase{
 	{
 		// The topic "gone" doesn't exist.
 		name:       "orphan-config",
-		proposedBy: []string{"OrphanTopicConfig"},
+		proposedBy: []string{"fixOrphanTopicConfig"},
 		run: func(r *repairer) {
 			r.Cluster.Put(znode.TopicConfigPath("gone"), string(znode.EncodeConfig(nil)))
 			r.applyRemedy("delete /config/topics/gone")

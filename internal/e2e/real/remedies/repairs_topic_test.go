@@ -124,7 +124,7 @@ var requestRepairs = []repairCase{
 	{
 		// The controller can't remove a deletion marker that has a child.
 		name:       "marker-with-child",
-		proposedBy: []string{"DeleteMarkerNotRemovable"},
+		proposedBy: []string{"fixDeleteMarkerNotRemovable"},
 		run: func(r *repairer) {
 			r.putTopicZnode("marked", "1")
 			marker := znode.DeleteTopicPath("marked")
