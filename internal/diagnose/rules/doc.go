@@ -16,11 +16,13 @@
 // TestedKinds lists the kinds of remedies that have been verified on real brokers.
 //
 // The code is organized by type and file name:
-//   - knownCluster (known_*.go) answers questions about the cluster.
+//   - Checker (checker*.go) is what other packages call.
+//   - knownCluster (known*.go) answers questions about the cluster.
 //   - checkPass (check_*.go, rules_*.go) runs the checks and collects findings.
+//   - Plan (plan.go, plan_*.go) is a list of actions for the operator.
 //   - actionBuilder (action_*.go) builds plans for individual operator actions.
 //   - remedyPlanner (remedy_*.go, planner*.go) proposes plans.
 //   - The shown_*.go files select the remedies that a report or an explanation shows.
-//   - explanationBuilder (explain_*.go) builds explanations.
+//   - explanationBuilder (explain*.go) builds explanations.
 //   - The findings_*.go files format findings for display.
 package rules

@@ -24,7 +24,7 @@ func (h lastCopyHolders) add(tp model.TopicPartition, ids []int32) {
 	}
 }
 
-// findLastCopies returns the replicas that may still hold records that their leader has lost. c.lastCopies
+// findLastCopies returns the replicas that may still hold records that their leader has lost. lastCopyHolders
 // caches the result.
 func (c *knownCluster) findLastCopies() map[model.TopicPartition][]int32 {
 	holders := lastCopyHolders{}

@@ -124,8 +124,8 @@ func (rp *remedyPlanner) correctionRisksUncleanElection(topic string, invalidKey
 
 // configTemplateOf returns the contents of the corrected znode, with a placeholder as the value of each blank key.
 func (rp *remedyPlanner) configTemplateOf(correction configCorrection) string {
-	// In a command, the NUL byte gap marks where to print the placeholder. The JSON encoder would escape
-	// that byte, so encode empty values first, and insert it afterwards.
+	// In a command, embeddedPlaceholder marks where to print the placeholder. The JSON encoder would escape
+	// its NUL byte, so encode empty values first, and insert it afterwards.
 	values := correction.fixedValues()
 	for _, key := range correction.blankKeys {
 		values[key] = ""
