@@ -16,7 +16,8 @@ import (
 // the operator forbids it, kstate therefore queries the brokers before each plan (see queries.go). This file
 // holds the checks and warnings that use their responses. Without responses, a check passes.
 
-// hasBrokerResponses reports whether the current plan can use the brokers' responses, which are in p.queried.
+// hasBrokerResponses reports whether the current plan can use the brokers' responses, which are in
+// p.queriedCluster.
 func (p *Planner) hasBrokerResponses() bool { return p.queriedCluster != nil }
 
 // allBrokerQueriesFailed reports whether kstate has tried to query the brokers, and learned nothing from any.

@@ -11,8 +11,8 @@ import (
 )
 
 // This file adds to a plan what the brokers have said about their logs: which records a change will lose,
-// and which old logs are in its way. Planner.queried is the cluster's state including their responses, or
-// nil if there are none.
+// and which old logs are in its way. Planner.queriedCluster is the cluster's state including their responses,
+// or nil if there are none.
 
 // describeUncleanLoss describes what an unclean election will lose. It returns "" if the election is clean, or
 // if the brokers' responses don't show the loss.

@@ -36,5 +36,6 @@
 //
 // # Reading the code
 //
-// Start with draft.go, which shows how plans are built. Then read operation.go, which shows how they are run.
+// Start with draft.go, which shows how plans are built. Then read operation.go and operation_run.go, which
+// show how they are run.
 package admin
