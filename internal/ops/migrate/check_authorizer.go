@@ -83,7 +83,7 @@ func (c *carriedChecker) compareAuthorizerWithBrokers(p *Process) {
 		return
 	}
 
-	// A custom authorizer that the brokers use too is reported for them, by checkZooKeeperBroker.
+	// A custom authorizer that the brokers use too is reported for them, by checkForCustomAuthorizer.
 	brokersUseIt := slices.ContainsFunc(c.currentBrokers, func(b *Process) bool { return b.authorizer() == class })
 	if class != standardAuthorizer && !brokersUseIt {
 		c.add("custom-authorizer", p.Name).because(class)
