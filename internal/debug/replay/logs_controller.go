@@ -9,7 +9,7 @@ import (
 )
 
 // This file handles the log lines about the controller's own events, such as its election. A handler
-// may show its line in the history (c.remark), update the reconstructed cluster, and inform c.triage,
+// may show its line in the history (c.emitRemark), update the reconstructed cluster, and inform c.triage,
 // which writes the logs' summary.
 
 var (

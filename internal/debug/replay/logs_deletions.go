@@ -14,7 +14,7 @@ import (
 // two things: the reconstructed controller's deletion queue, and c.triage, which tracks each unfinished
 // deletion so that the logs' summary can say why it is stuck. Kafka: TopicDeletionManager.
 //
-// A handler calls c.remark if its line is worth showing in the history.
+// A handler calls c.emitRemark if its line is worth showing in the history.
 
 var deletionRequestsRule = regexpRule("Starting topic deletion for topics ", `^([\w.,-]+)`,
 	(*logCluster).handleDeletionRequests)

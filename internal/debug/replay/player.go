@@ -12,7 +12,7 @@ import (
 
 // A Player carries one playback of a Source to a consumer, such as Source.Lines or Source.Load.
 //
-// The consumer sets visit and calls play. The source then calls emit for each entry, and applies the
+// The consumer sets visit and calls run. The source then calls emit for each entry, and applies the
 // entry to its cluster state afterwards, so the consumer sees the cluster as it was before the entry.
 // All times are Unix milliseconds.
 type Player struct {

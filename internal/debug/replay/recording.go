@@ -81,8 +81,8 @@ func openSource(ctx context.Context, opt RecordingOptions) (*Source, error) {
 	return OpenJournalOrBundle(opt.JournalOrBundle)
 }
 
-// IsPastOpeningPoint reports whether e comes after r.At, the point in the recording where the dashboard opens.
-// It returns false if r.At is nil.
+// IsPastOpeningPoint reports whether e comes after r.OpensAt, the point in the recording where the dashboard
+// opens. It returns false if r.OpensAt is nil.
 func (r *Recording) IsPastOpeningPoint(e *Entry) bool {
 	if r.OpensAt == nil {
 		return false
