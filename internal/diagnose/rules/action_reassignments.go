@@ -48,8 +48,8 @@ func (ab *actionBuilder) reassignsByZnode(tp model.TopicPartition) bool {
 	return ab.mustAvoidKafka24Features() && !ab.view.Partition(tp).Reassigning
 }
 
-// mustAvoidKafka24Features reports whether a plan should avoid the requests and tools that Kafka 2.4 added. That is so if
-// the brokers are known to be older than 2.4, or if they may be and are known to be older than 3.0.
+// mustAvoidKafka24Features reports whether a plan should avoid the requests and tools that Kafka 2.4 added. That is
+// so if the brokers are known to be older than 2.4, or if they may be and are known to be older than 3.0.
 func (ab *actionBuilder) mustAvoidKafka24Features() bool {
 	if ab.predatesKafka24() {
 		return true

@@ -37,8 +37,8 @@ func (ab *actionBuilder) electUnclean(partitions []model.TopicPartition, noOther
 		tooManyToName := len(ofTopic) > maxSeparateCommands
 		coversAllOffline := noOthersOffline || len(ofTopic) == topic.PartitionCounts[model.OfflinePartition]
 		if tooManyToName && coversAllOffline {
-			wholeTopic := ab.electUncleanByRequest(ofTopic, option("--topic", topic.Name)).withCaveat(wideElectionCaveat)
-			steps = append(steps, wholeTopic)
+			wholeTopic := ab.electUncleanByRequest(ofTopic, option("--topic", topic.Name))
+			steps = append(steps, wholeTopic.withCaveat(wideElectionCaveat))
 		} else {
 			steps = append(steps, ab.electUncleanByRequest(ofTopic, partitionOptions(ofTopic...)))
 		}
@@ -49,8 +49,8 @@ func (ab *actionBuilder) electUnclean(partitions []model.TopicPartition, noOther
 	return sequence(warnings, elections.withBatchedChanges(simulatedUncleanElection(partitions...)))
 }
 
-// electUncleanByRequest returns a plan that requests an unclean election for the given partitions, in which Kafka chooses
-// the leaders. The scopeFlags select those partitions on the command line.
+// electUncleanByRequest returns a plan that requests an unclean election for the given partitions, in which Kafka
+// chooses the leaders. The scopeFlags select those partitions on the command line.
 func (ab *actionBuilder) electUncleanByRequest(partitions []model.TopicPartition, scopeFlags []string) Plan {
 	names := NamePartitions(partitions)
 	description := fmt.Sprintf("run an unclean election for %s", names)

@@ -23,7 +23,9 @@ func (e *explanationBuilder) balanceTable(tally *leadershipTally, autoBalance ba
 // balanceRow returns a broker's row in the balance table. Of the partitions that prefer the broker but
 // have another leader, Elects lists those that automatic balancing would move back, and CannotBe those for
 // which a preferred election would fail.
-func (e *explanationBuilder) balanceRow(id int32, tally *leadershipTally, autoBalance balancerStatus) finding.BrokerBalance {
+func (e *explanationBuilder) balanceRow(
+	id int32, tally *leadershipTally, autoBalance balancerStatus,
+) finding.BrokerBalance {
 	preferred := tally.shares[id]
 
 	var percent float64

@@ -15,7 +15,8 @@ import (
 // for the receiving broker's Kafka release. Brokers derive their request versions from the
 // configured protocol instead of negotiating them. Kafka: MetadataVersion.fetchRequestVersion.
 func (c *knownCluster) sendsTooNewProtocol(sender, receiver int32) bool {
-	from, to := c.answerOf(sender), c.answerOf(receiver)
+	from := c.answerOf(sender)
+	to := c.answerOf(receiver)
 	if from == nil || to == nil || to.Newest == model.NoIBP {
 		return false // a response is missing, or the receiver's release is unknown
 	}

@@ -38,7 +38,8 @@ var usualRemedies = []Proposer{startBrokers, moveControllerElsewhere}
 // returned by GroupForRemedies.
 func (rp *remedyPlanner) Proposals(findings []*finding.Finding) []Proposal {
 	candidates := rp.candidatesFor(findings)
-	candidates = rp.replaceProposalsWithRescue(candidates) // replace any that would destroy the last copy of a half-deleted topic
+	// Some may destroy the last copy of a half-deleted topic.
+	candidates = rp.replaceProposalsWithRescue(candidates)
 	return rp.waitInsteadOfPremature(candidates)
 }
 

@@ -60,7 +60,8 @@ func (rp *remedyPlanner) CatchUpFirst(p Plan, partitions []model.TopicPartition)
 	behind := rp.brokersBehindOn(partitions)
 
 	var steps []Plan
-	// brokersToStartTogether picks the dead ones, and adds any other dead brokers without which starting them is unsafe.
+	// brokersToStartTogether picks the dead ones, and adds any other dead brokers without which starting them
+	// is unsafe.
 	if dead := rp.brokersToStartTogether(behind); len(dead) > 0 {
 		andWait := text.Pluralf(len(dead), " and wait until it is in sync", " and wait until they are in sync")
 		steps = append(steps, rp.startSafely(dead).withTextAppended("%s", andWait))
