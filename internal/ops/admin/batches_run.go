@@ -48,10 +48,16 @@ func (op *Operation) newBatchRun(stopCtx context.Context, opt RunOptions) *batch
 	rollout.OnlyElects = isPlainElection(op.plan.Leaders)
 
 	shared := op.admin.Planner
+	planner := &Planner{
+		Znodes:         shared.Znodes,
+		ClusterName:    shared.ClusterName,
+		Settings:       shared.Settings,
+		queriedCluster: shared.queriedCluster,
+	}
 	return &batchRun{
 		batches: op.plan.batches,
 		admin:   op.admin,
-		planner: &Planner{Znodes: shared.Znodes, ClusterName: shared.ClusterName, Settings: shared.Settings, queriedCluster: shared.queriedCluster},
+		planner: planner,
 		plan:    op.plan,
 		opt:     opt,
 		stopCtx: stopCtx,

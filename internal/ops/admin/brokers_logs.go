@@ -17,10 +17,11 @@ import (
 // describeUncleanLoss describes what an unclean election will lose. It returns "" if the election is clean, or
 // if the brokers' responses don't show the loss.
 func (d *draft) describeUncleanLoss(election *model.PreviewResult) string {
-	if d.planner.queriedCluster == nil || !election.Verdict.Unclean {
+	cluster := d.planner.queriedCluster
+	if cluster == nil || !election.Verdict.Unclean {
 		return ""
 	}
-	if comparison, known := d.planner.queriedCluster.LongestLog(election.TopicPartition, election.Verdict.Leader); known {
+	if comparison, known := cluster.LongestLog(election.TopicPartition, election.Verdict.Leader); known {
 		return comparison.String()
 	}
 	return ""

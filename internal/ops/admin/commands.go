@@ -169,7 +169,11 @@ func (a *Administrator) uncleanElectionOperation(scope electionScope) (*Operatio
 
 // electionScopeOf returns the partitions that an election command selects.
 func electionScopeOf(c command.RunElection) electionScope {
-	scope := electionScope{broker: model.NoBroker, onlyOffline: c.Scope.OnlyOffline, acceptsKafkasLeader: c.KafkasChoice}
+	scope := electionScope{
+		broker:              model.NoBroker,
+		onlyOffline:         c.Scope.OnlyOffline,
+		acceptsKafkasLeader: c.KafkasChoice,
+	}
 	switch subject := c.Scope.Subject; subject.Kind {
 	case model.TopicSubject:
 		scope.topic = subject.Topic

@@ -25,7 +25,7 @@ const (
 	noIntendedFailover failoverKind = iota // the plan has another purpose, even if it causes a failover
 	brokerElection                         // /controller is deleted, and the brokers elect a controller
 	engineTakeover                         // kstate's own controller (the engine) replaces the current one
-	droppedStep                            // the paused engine skips its pending step and starts a new term (see PlanDrop)
+	droppedStep                            // the paused engine skips a step and starts a new term (see PlanDrop)
 )
 
 // failoverDetails describes the failover of a plan.
