@@ -29,6 +29,13 @@ func (ab *actionBuilder) disableUnclean(topics []string) Plan {
 	return ab.disableUncleanWhereEnabled(topics)
 }
 
+// disableUncleanBeforeAnyElection returns a plan that disables unclean election for topic. The plan must run before
+// a broker starts or stops or the controller changes, since any of these could trigger an election.
+func (rp *remedyPlanner) disableUncleanBeforeAnyElection(topic string) Plan {
+	return rp.disableUnclean([]string{topic}).
+		withTextAppended(" before any other broker starts or stops, and before the controller changes")
+}
+
 // configRepairDisablesUnclean reports whether another plan already disables unclean election for the topic.
 // correctSettings does so when it repairs a config that stops brokers, if the topic has offline partitions.
 func (ab *actionBuilder) configRepairDisablesUnclean(topic string) bool {
@@ -84,11 +91,4 @@ func (ab *actionBuilder) inheritedUncleanCaveat(topics []string) string {
 		return "these topics inherit the unclean election setting, so you can disable it in every broker's configuration instead"
 	}
 	return ""
-}
-
-// disableUncleanBeforeAnyElection returns a plan that disables unclean election for topic. The plan must run before
-// a broker starts or stops or the controller changes, since any of these could trigger an election.
-func (rp *remedyPlanner) disableUncleanBeforeAnyElection(topic string) Plan {
-	return rp.disableUnclean([]string{topic}).
-		withTextAppended(" before any other broker starts or stops, and before the controller changes")
 }

@@ -24,6 +24,11 @@ func referToWhy(subject model.Subject) Plan {
 	})
 }
 
+// referToBroker returns a plan that tells the operator to run "kstate why" on a broker.
+func referToBroker(id int32) Plan {
+	return referToWhy(model.Subject{Kind: model.BrokerSubject, Broker: id})
+}
+
 // askBrokers returns a plan that tells the operator to run an audit that also queries the brokers.
 func askBrokers(description string) Plan {
 	return planOf(action{
@@ -52,9 +57,4 @@ func migrateBack(description string, flags ...string) Plan {
 		description: description,
 		command:     kstate("migrate back", flags),
 	})
-}
-
-// referToBroker returns a plan that tells the operator to run "kstate why" on a broker.
-func referToBroker(id int32) Plan {
-	return referToWhy(model.Subject{Kind: model.BrokerSubject, Broker: id})
 }

@@ -95,6 +95,9 @@ func sortBySeverity(list []finding.Finding) {
 	slices.SortStableFunc(list, func(a, b finding.Finding) int { return mostSevereFirst(a.Severity, b.Severity) })
 }
 
+// severityExceeds reports whether a is more severe than b.
+func severityExceeds(a, b finding.Severity) bool { return mostSevereFirst(a, b) < 0 }
+
 // mostSevereFirst compares two severities. The result is negative if a is more severe than b.
 func mostSevereFirst(a, b finding.Severity) int { return cmp.Compare(severityRank[a], severityRank[b]) }
 
@@ -104,6 +107,3 @@ var severityRank = map[finding.Severity]int{
 	finding.SeverityWarning: 1,
 	finding.SeverityInfo:    2,
 }
-
-// severityExceeds reports whether a is more severe than b.
-func severityExceeds(a, b finding.Severity) bool { return mostSevereFirst(a, b) < 0 }

@@ -26,6 +26,14 @@ type bundle struct {
 	rule     *Rule // supplies the wording: the findings' common rule, or workInProgress
 }
 
+// workInProgress is a pseudo-rule that isn't in the rule table. Findings that are in progress share
+// one line of output whatever their kinds, and this rule supplies that line's wording.
+var workInProgress = &Rule{
+	Severity: finding.SeverityInfo,
+	Summary:  "%d changes are in progress",
+	Label:    "in progress",
+}
+
 // singleBundle returns a bundle that holds only f.
 func singleBundle(f *finding.Finding) bundle {
 	return bundle{findings: []*finding.Finding{f}, rule: Of(f)}
@@ -117,12 +125,4 @@ func sinceText(unixMillis int64) string {
 		return ""
 	}
 	return fmt.Sprintf(" (since %s or earlier)", time.UnixMilli(unixMillis).Format(time.DateTime))
-}
-
-// workInProgress is a pseudo-rule that isn't in the rule table. Findings that are in progress share
-// one line of output whatever their kinds, and this rule supplies that line's wording.
-var workInProgress = &Rule{
-	Severity: finding.SeverityInfo,
-	Summary:  "%d changes are in progress",
-	Label:    "in progress",
 }

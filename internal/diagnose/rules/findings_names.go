@@ -46,6 +46,11 @@ func NamePartitions(list []model.TopicPartition) string {
 	return fmt.Sprintf("%d partitions (%s)", len(list), countByTopic(list, ShortListLen))
 }
 
+// tooManyToNameEach reports whether NamePartitions summarizes the partitions instead of listing them.
+func tooManyToNameEach(partitions []model.TopicPartition) bool {
+	return len(partitions) > ShortListLen+1
+}
+
 // ListPartitions lists partitions for a message that has already given their number. Unlike NamePartitions, it
 // names as many as maxItemsShown, and its summary of a longer list has no total: "20 in orders, clicks-0".
 func ListPartitions(list []model.TopicPartition) string {
@@ -127,9 +132,4 @@ func partitionNames(list []model.TopicPartition) []string {
 // that lists the given partitions.
 func reportedPartitions(list []model.TopicPartition) *finding.Reported {
 	return &finding.Reported{Partitions: partitionNames(list)}
-}
-
-// tooManyToNameEach reports whether NamePartitions summarizes the partitions instead of listing them.
-func tooManyToNameEach(partitions []model.TopicPartition) bool {
-	return len(partitions) > ShortListLen+1
 }

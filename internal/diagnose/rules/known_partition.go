@@ -28,6 +28,17 @@ func (c *knownCluster) writeObstacle(tp model.TopicPartition, p *model.Partition
 	return c.minISR.TakesWrites(c.view, tp, p).Obstacle
 }
 
+// partitionsBlockingShutdown returns the partitions that would block a broker's controlled shutdown because it
+// leads them and no other replica is in sync. Kafka: KafkaController.doControlledShutdown.
+func (c *knownCluster) partitionsBlockingShutdown(id int32) (partitions []model.TopicPartition) {
+	for tp, p := range partitionsNotBeingDeleted(c.view) {
+		if p.Leader() == id && len(p.Assignment.Replicas) > 1 && len(p.ISR()) == 1 {
+			partitions = append(partitions, tp)
+		}
+	}
+	return partitions
+}
+
 // partitionsNotBeingDeleted returns an iterator over the partitions of all topics that aren't queued for deletion.
 func partitionsNotBeingDeleted(v *model.View) iter.Seq2[model.TopicPartition, *model.Partition] {
 	return func(yield func(model.TopicPartition, *model.Partition) bool) {
@@ -42,17 +53,6 @@ func partitionsNotBeingDeleted(v *model.View) iter.Seq2[model.TopicPartition, *m
 			}
 		}
 	}
-}
-
-// partitionsBlockingShutdown returns the partitions that would block a broker's controlled shutdown because it
-// leads them and no other replica is in sync. Kafka: KafkaController.doControlledShutdown.
-func (c *knownCluster) partitionsBlockingShutdown(id int32) (partitions []model.TopicPartition) {
-	for tp, p := range partitionsNotBeingDeleted(c.view) {
-		if p.Leader() == id && len(p.Assignment.Replicas) > 1 && len(p.ISR()) == 1 {
-			partitions = append(partitions, tp)
-		}
-	}
-	return partitions
 }
 
 // isOnlineAndStaying reports whether the broker's replica of tp is online, and the broker isn't shutting down.

@@ -38,6 +38,11 @@ func (c *knownCluster) hasOnlineCleanCandidate(tp model.TopicPartition) bool {
 	return slices.ContainsFunc(candidates, func(id int32) bool { return c.offlineReason(id, tp) == "" })
 }
 
+// whyUnfitToLead returns the reason that the broker must not become tp's leader, or "" if there is none.
+func (c *knownCluster) whyUnfitToLead(tp model.TopicPartition, id int32) string {
+	return c.znodes.ReplicaMayLead(tp, id).Objection()
+}
+
 // mayAllowUncleanElection reports whether unclean leader election is enabled for the topic, or may be.
 func (c *knownCluster) mayAllowUncleanElection(topic string) bool {
 	setting := c.znodes.Setting(model.UncleanSetting, topic, c.controllerStatus().ID)
@@ -113,9 +118,4 @@ func (c *knownCluster) offlineEvidence(
 		evidence = append(evidence, evidenceOfReason)
 	}
 	return blockedBy, evidence
-}
-
-// whyUnfitToLead returns the reason that the broker must not become tp's leader, or "" if there is none.
-func (c *knownCluster) whyUnfitToLead(tp model.TopicPartition, id int32) string {
-	return c.znodes.ReplicaMayLead(tp, id).Objection()
 }

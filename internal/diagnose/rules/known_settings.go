@@ -82,6 +82,9 @@ func (f fatalSettings) configNames() (names []string) {
 	return names
 }
 
+// firstProblem says what is wrong with the first of the settings. There must be at least one.
+func (f fatalSettings) firstProblem() string { return f.problems[0].Text }
+
 // describeConfigCorrection returns an instruction such as
 // "correct retention.ms and segment.ms in /config/topics/orders".
 func (c *knownCluster) describeConfigCorrection(topic string, invalidKeys []string) string {
@@ -94,6 +97,3 @@ func (c *knownCluster) isDeletionDisabledByFlag() bool {
 	enabled, decidedBy := c.znodes.DeletionSwitch()
 	return !enabled && decidedBy == znode.TopicDeletionFlagPath
 }
-
-// firstProblem says what is wrong with the first of the settings. There must be at least one.
-func (fatal fatalSettings) firstProblem() string { return fatal.problems[0].Text }

@@ -20,6 +20,11 @@ func (c *knownCluster) taskOf(f *finding.Finding) (id state.TaskID, inProgressTe
 	return rule.PendingTask(c, f)
 }
 
+// topicTask returns the ID of the task of the given kind for f's topic.
+func topicTask(kind state.TaskKind, f *finding.Finding) state.TaskID {
+	return state.TaskID{Kind: kind, Topic: f.About().Topic}
+}
+
 // taskStatus returns the status of a task in the backlog.
 func (c *knownCluster) taskStatus(id state.TaskID) state.TaskStatus {
 	return c.znodes.Backlog().Status(id)
@@ -74,9 +79,4 @@ func (c *knownCluster) hostsInSyncWithNobody(topic string) (ids []int32) {
 		}
 	}
 	return ids
-}
-
-// topicTask returns the ID of the task of the given kind for f's topic.
-func topicTask(kind state.TaskKind, f *finding.Finding) state.TaskID {
-	return state.TaskID{Kind: kind, Topic: f.About().Topic}
 }

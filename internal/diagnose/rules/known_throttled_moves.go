@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"kstate/internal/config/throttle"
 	"kstate/model"
 	"kstate/model/finding"
 	"kstate/model/znode"
@@ -84,4 +85,16 @@ func (l rateLimit) secondsToCatchUp(progress *finding.CopyProgress, followerCoun
 	// that the missing bytes take at the throttled rate.
 	missingPerFollower := (progress.BytesTotal - progress.BytesCopied) / int64(followerCount)
 	return missingPerFollower / max(l.bytesPerSecond, 1), true
+}
+
+// measureGrowthOfMoves returns the total rate at which the partitions that are being reassigned are known
+// to grow. growthRateOfMoves caches the result.
+func (c *knownCluster) measureGrowthOfMoves() (rate throttle.Rate) {
+	for tp, p := range partitionsNotBeingDeleted(c.view) {
+		if p.Reassigning && p.IsOnline() {
+			log, _ := c.logWithKnownSize(p.Leader(), tp)
+			rate += throttle.Rate(max(log.Growth, 0))
+		}
+	}
+	return rate
 }

@@ -199,15 +199,3 @@ func (c *knownCluster) topicConfigWrittenAt(topic string) int64 {
 	}
 	return c.facts.Written(znode.TopicConfigPath(topic))
 }
-
-// measureGrowthOfMoves returns the total rate at which the partitions that are being reassigned are known
-// to grow. growthRateOfMoves caches the result.
-func (c *knownCluster) measureGrowthOfMoves() (rate throttle.Rate) {
-	for tp, p := range partitionsNotBeingDeleted(c.view) {
-		if p.Reassigning && p.IsOnline() {
-			log, _ := c.logWithKnownSize(p.Leader(), tp)
-			rate += throttle.Rate(max(log.Growth, 0))
-		}
-	}
-	return rate
-}

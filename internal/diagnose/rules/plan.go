@@ -110,6 +110,12 @@ func (p Plan) withCondition(condition string, facts ...finding.Condition) Plan {
 	return sequence(Plan{condition: condition, conditionFacts: facts}, p)
 }
 
+// withTextOnlyCondition is like withCondition, but gives the condition no machine-readable form. So programs
+// see the plan as unconditional.
+func (p Plan) withTextOnlyCondition(condition string) Plan {
+	return sequence(Plan{condition: condition}, p)
+}
+
 // factsAbout returns one condition for each of the given brokers, which says that fact holds for it.
 func factsAbout(fact finding.ConditionFact, ids ...int32) (list []finding.Condition) {
 	for _, id := range ids {
@@ -126,6 +132,14 @@ func (p Plan) withTextAppended(format string, args ...any) Plan {
 	last := &p.actions[len(p.actions)-1]
 	last.description += text
 	last.qualifier += text
+	return p
+}
+
+// withFlagAppended returns a copy of p with a flag appended to the command of its last action.
+func (p Plan) withFlagAppended(flag string) Plan {
+	p.actions = slices.Clone(p.actions)
+	last := &p.actions[len(p.actions)-1]
+	last.command.args = append(slices.Clip(last.command.args), flag)
 	return p
 }
 
@@ -148,28 +162,6 @@ func (p Plan) withLowerRank() Plan { return sequence(p, Plan{ranksLower: true}) 
 // withoutSimulation returns a copy of p that won't be simulated.
 func (p Plan) withoutSimulation() Plan { return sequence(p, Plan{skipsSimulation: true}) }
 
-// withoutActionsOf returns a copy of p that lacks the actions of other.
-func (p Plan) withoutActionsOf(other Plan) Plan {
-	p.actions = slices.DeleteFunc(slices.Clone(p.actions), func(a action) bool {
-		return slices.ContainsFunc(other.actions, func(b action) bool { return a.key() == b.key() })
-	})
-	return p
-}
-
-// withTextOnlyCondition is like withCondition, but gives the condition no machine-readable form. So programs
-// see the plan as unconditional.
-func (p Plan) withTextOnlyCondition(condition string) Plan {
-	return sequence(Plan{condition: condition}, p)
-}
-
-// withFlagAppended returns a copy of p with a flag appended to the command of its last action.
-func (p Plan) withFlagAppended(flag string) Plan {
-	p.actions = slices.Clone(p.actions)
-	last := &p.actions[len(p.actions)-1]
-	last.command.args = append(slices.Clip(last.command.args), flag)
-	return p
-}
-
 // skippedByDashboard returns a copy of p for whose actions the dashboard has nothing to do. Unlike a
 // manual step, such an action doesn't keep the dashboard from carrying out the rest of a plan.
 func (p Plan) skippedByDashboard() Plan {
@@ -177,5 +169,13 @@ func (p Plan) skippedByDashboard() Plan {
 	for i := range p.actions {
 		p.actions[i].dashboardCommands = []command.Command{} // nil would mean that it can't be done
 	}
+	return p
+}
+
+// withoutActionsOf returns a copy of p that lacks the actions of other.
+func (p Plan) withoutActionsOf(other Plan) Plan {
+	p.actions = slices.DeleteFunc(slices.Clone(p.actions), func(a action) bool {
+		return slices.ContainsFunc(other.actions, func(b action) bool { return a.key() == b.key() })
+	})
 	return p
 }

@@ -57,6 +57,9 @@ func (p Plan) Has(kinds ...finding.RemedyKind) bool {
 	return slices.ContainsFunc(p.actions, func(a action) bool { return slices.Contains(kinds, a.kind) })
 }
 
+// endsWithInspection reports whether the plan's last action only inspects the cluster.
+func (p Plan) endsWithInspection() bool { return p.actions[len(p.actions)-1].isReadOnly() }
+
 // editsZnode reports whether the plan edits the znode at path.
 func (p Plan) editsZnode(path string) bool { return anyActionEdits(p.actions, path) }
 
@@ -93,6 +96,3 @@ func (p Plan) hasConditionOnBroker(id int32) bool {
 		return c.Broker != nil && *c.Broker == id
 	})
 }
-
-// endsWithInspection reports whether the plan's last action only inspects the cluster.
-func (p Plan) endsWithInspection() bool { return p.actions[len(p.actions)-1].isReadOnly() }

@@ -77,6 +77,14 @@ func (rp *remedyPlanner) startInOrder(ids []int32, partitions []leaderlessPartit
 	return plan
 }
 
+// startInOrderAndWait is like startInOrder, but also waits for the brokers that start last.
+func (rp *remedyPlanner) startInOrderAndWait(ids []int32, offline []leaderlessPartition) Plan {
+	plan := rp.startInOrder(ids, offline)
+	startedLast := plan.actions[len(plan.actions)-1].brokers
+	andWait := text.Pluralf(len(startedLast), " and wait until it is up", " and wait until they are up")
+	return plan.withTextAppended("%s", andWait)
+}
+
 // startStageAndWait returns a step such as "start broker 2 and wait until it is up".
 func (rp *remedyPlanner) startStageAndWait(ids []int32) Plan {
 	ending := text.Pluralf(len(ids), " and wait until it is up", " and wait until they are up")
@@ -153,12 +161,4 @@ func brokersSafeToStart(ids []int32, partitions []*leaderlessPartition) []int32 
 		safe = slices.DeleteFunc(safe, func(id int32) bool { return slices.Contains(p.riskyToStart, id) })
 	}
 	return safe
-}
-
-// startInOrderAndWait is like startInOrder, but also waits for the brokers that start last.
-func (rp *remedyPlanner) startInOrderAndWait(ids []int32, offline []leaderlessPartition) Plan {
-	plan := rp.startInOrder(ids, offline)
-	startedLast := plan.actions[len(plan.actions)-1].brokers
-	andWait := text.Pluralf(len(startedLast), " and wait until it is up", " and wait until they are up")
-	return plan.withTextAppended("%s", andWait)
 }
