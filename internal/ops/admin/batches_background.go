@@ -58,6 +58,15 @@ func (op *Operation) startBatches() (message string, err error) {
 	return "requested", nil
 }
 
+// dashboardStepTimeout returns how long the dashboard waits for one step of a batched change. It is long
+// with an Engine, because the operator may have paused it.
+func (a *Administrator) dashboardStepTimeout() time.Duration {
+	if a.Engine != nil {
+		return time.Hour
+	}
+	return defaultStepTimeout
+}
+
 func (bg *backgroundRun) setProgress(p Progress) {
 	bg.mu.Lock()
 	defer bg.mu.Unlock()
@@ -137,13 +146,4 @@ func (a *Administrator) StopBatches() bool {
 func (a *Administrator) ElectsUncleanly() bool {
 	bg := a.dashboard.activeRun()
 	return bg != nil && bg.electsUncleanly
-}
-
-// dashboardStepTimeout returns how long the dashboard waits for one step of a batched change. It is long
-// with an Engine, because the operator may have paused it.
-func (a *Administrator) dashboardStepTimeout() time.Duration {
-	if a.Engine != nil {
-		return time.Hour
-	}
-	return defaultStepTimeout
 }

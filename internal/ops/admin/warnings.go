@@ -44,6 +44,13 @@ func (d *draft) warn(format string, args ...any) { d.plan.warn(format, args...) 
 
 func (d *draft) warnOf(s severity, format string, args ...any) { d.plan.warnOf(s, format, args...) }
 
+// warnOnce adds a warning unless the plan already has it.
+func (d *draft) warnOnce(format string, args ...any) {
+	if text := fmt.Sprintf(format, args...); !slices.Contains(d.plan.WarningTexts(), text) {
+		d.warn("%s", text)
+	}
+}
+
 // warnOfUnknownSetting adds a warning that applies only because kstate doesn't know the value of a broker setting.
 func (d *draft) warnOfUnknownSetting(s severity, setting, format string, args ...any) {
 	d.plan.Warnings = append(d.plan.Warnings, command.Warning{
@@ -52,11 +59,4 @@ func (d *draft) warnOfUnknownSetting(s severity, setting, format string, args ..
 		Setting: setting,
 		Rank:    int(s),
 	})
-}
-
-// warnOnce adds a warning unless the plan already has it.
-func (d *draft) warnOnce(format string, args ...any) {
-	if text := fmt.Sprintf(format, args...); !slices.Contains(d.plan.WarningTexts(), text) {
-		d.warn("%s", text)
-	}
 }
