@@ -77,6 +77,18 @@ func (f *Finding) about(setting string) *Finding {
 	return f
 }
 
+// withEffect replaces the default effect of f's kind, and returns f.
+func (f *Finding) withEffect(effect string) *Finding {
+	f.Effect = effect
+	return f
+}
+
+// withFix replaces the default fix of f's kind, and returns f.
+func (f *Finding) withFix(fix string) *Finding {
+	f.Fix = fix
+	return f
+}
+
 // fixBySetting replaces f's fix with the advice to give a setting a value, and returns f.
 func (f *Finding) fixBySetting(name, value string) *Finding {
 	f.Setting = name
@@ -109,16 +121,4 @@ func (c *checker) dropFindingsOfKind(kind string) {
 
 func hasKind(findings []Finding, kind string) bool {
 	return slices.ContainsFunc(findings, func(f Finding) bool { return f.Kind == kind })
-}
-
-// withEffect replaces the default effect of f's kind, and returns f.
-func (f *Finding) withEffect(effect string) *Finding {
-	f.Effect = effect
-	return f
-}
-
-// withFix replaces the default fix of f's kind, and returns f.
-func (f *Finding) withFix(fix string) *Finding {
-	f.Fix = fix
-	return f
 }
