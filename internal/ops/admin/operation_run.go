@@ -75,7 +75,7 @@ func (op *Operation) Run(opt RunOptions) (*Progress, error) {
 
 // finishDryRun is the rest of Run for a dry run. A shortfall matters more than unfinished earlier work.
 func (op *Operation) finishDryRun(opt *RunOptions) (end *Progress, err error) {
-	if op.plan.awaitsEarlierWork() {
+	if op.plan.isUnderWay() {
 		end, err = op.followEarlierWork(opt)
 	}
 	if shortfall := op.plan.anyShortfall(); shortfall != "" {
@@ -91,7 +91,7 @@ func (op *Operation) finishWithoutWriting(opt *RunOptions) (end *Progress, err e
 		return nil, err
 	}
 
-	if op.plan.awaitsEarlierWork() {
+	if op.plan.isUnderWay() {
 		end, err = op.followEarlierWork(opt)
 	}
 	op.finishThrottle(end.hasResult())

@@ -108,9 +108,6 @@ func (p *Plan) clearActions() {
 // needsNoWrite reports whether planning has found nothing to change. The field Nothing then says why.
 func (p *Plan) needsNoWrite() bool { return p.Nothing != "" }
 
-// awaitsEarlierWork reports whether an earlier command has requested the same change, which is still running.
-func (p *Plan) awaitsEarlierWork() bool { return UnderWay(&p.Plan) }
-
 // hasWritesOrRequest reports whether a plan without batches writes or sends anything besides a throttle.
 func (p *Plan) hasWritesOrRequest() bool { return len(p.Writes) > 0 || p.ControllerRequest != nil }
 
