@@ -67,11 +67,6 @@ func (e *explanationBuilder) stateEvidenceOfFirstFew(list []model.TopicPartition
 	return out
 }
 
-// citeZnodeAs cites the znode at path with the given summary. If the znode is missing, the evidence says only that.
-func (e *explanationBuilder) citeZnodeAs(path, summary string) finding.Evidence {
-	return e.citeZnode(path, summary, "")
-}
-
 // citeTopicAs is like citeZnodeAs, but cites a topic's assignment.
 func (e *explanationBuilder) citeTopicAs(topic, summary string) finding.Evidence {
 	return e.citeTopic(topic, summary, "")

@@ -35,6 +35,12 @@ func (c *knownCluster) citeZnode(path, ifExists, ifMissing string) finding.Evide
 	}
 }
 
+// citeZnodeAs cites the znode at path with the given summary. If the znode is missing, the evidence says only that.
+func (c *knownCluster) citeZnodeAs(path, summary string) finding.Evidence {
+	const ifMissing = ""
+	return c.citeZnode(path, summary, ifMissing)
+}
+
 // citeTopic is like citeZnode, but cites a topic's assignment. The evidence says so if the controller's
 // in-memory assignment differs from the znode, which can happen after a manual edit or at the end of
 // a deletion.

@@ -44,7 +44,7 @@ func (c *knownCluster) whyNoLeaderIsElected(tp model.TopicPartition) (descriptio
 	if misconfigured, configErr := c.electionFailure(); configErr != nil {
 		description = "the controller elects leaders for all offline partitions in one batch, " +
 			"which fails because of a setting on " + misconfigured.Topic
-		configEvidence := c.citeElectionObstacle(znode.TopicConfigPath(misconfigured.Topic), configErr.Error())
+		configEvidence := c.citeZnodeAs(znode.TopicConfigPath(misconfigured.Topic), configErr.Error())
 		return description, []finding.Evidence{configEvidence, c.stateEvidence(misconfigured)}
 	}
 
@@ -66,14 +66,8 @@ func (c *knownCluster) describeStateACL(
 			"unless the brokers authenticate as that identity, the controller cannot elect a leader", names)
 	}
 
-	acl := c.citeElectionObstacle(znode.TopicPartitionStatePath(tp), "its ACL lets only "+names+" write")
+	acl := c.citeZnodeAs(znode.TopicPartitionStatePath(tp), "its ACL lets only "+names+" write")
 	return description, []finding.Evidence{acl}
-}
-
-// citeElectionObstacle returns evidence that the znode at path has the given problem.
-func (c *knownCluster) citeElectionObstacle(path, problem string) finding.Evidence {
-	const textIfMissing = ""
-	return c.citeZnode(path, problem, textIfMissing)
 }
 
 // controllerCanWriteState reports whether the ACL of tp's state znode lets the controller write it. Unless the

@@ -54,9 +54,3 @@ func partitionsNotBeingDeleted(v *model.View) iter.Seq2[model.TopicPartition, *m
 		}
 	}
 }
-
-// isOnlineAndStaying reports whether the broker's replica of tp is online, and the broker isn't shutting down.
-func (c *knownCluster) isOnlineAndStaying(id int32, tp model.TopicPartition) bool {
-	const includeShuttingDown = false
-	return c.view.IsReplicaOnline(id, tp, includeShuttingDown)
-}

@@ -13,6 +13,11 @@ import (
 // kafka-topics.sh --describe or kcat -L, which shows less than the znodes do.
 func (c *knownCluster) isPastedOutput() bool { return c.znodes.Pasted() }
 
+// knowsOnlyLeaderAndISR reports whether partitions have to be judged from their state alone. That is so for
+// pasted tool output and under KRaft, where there are no broker registrations to read and no
+// ZooKeeper-mode controller to reason about.
+func (c *knownCluster) knowsOnlyLeaderAndISR() bool { return c.isPastedOutput() || c.view.KRaft }
+
 // findTopicsWithoutISRs returns the topics whose state znodes may never have been written: the paste shows no
 // leader and an empty ISR on every partition, and dead brokers don't explain that.
 func (c *knownCluster) findTopicsWithoutISRs() map[string]bool {

@@ -61,7 +61,7 @@ func (rp *remedyPlanner) retarget(description string, tp model.TopicPartition, t
 func (rp *remedyPlanner) usableTarget(tp model.TopicPartition, p *model.Partition) []int32 {
 	candidates := model.Distinct(slices.Concat(p.Assignment.Target(), p.ISR(), p.Assignment.Replicas))
 	usable := slices.DeleteFunc(candidates, func(id int32) bool {
-		return !rp.isOnlineAndStaying(id, tp) || rp.unfitToLead(id) // any member of the target may come to lead
+		return !rp.hasReplicaOnline(id, tp) || rp.unfitToLead(id) // any member of the target may come to lead
 	})
 	return usable[:min(len(usable), len(p.Assignment.Target()))]
 }

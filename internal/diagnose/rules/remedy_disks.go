@@ -58,7 +58,7 @@ func (rp *remedyPlanner) lastInSyncOnFailedDir(id int32) (partitions []model.Top
 
 	for tp, p := range partitionsNotBeingDeleted(rp.view) {
 		otherIsOnline := slices.ContainsFunc(p.ISR(), func(other int32) bool {
-			return other != id && rp.isOnlineAndStaying(other, tp)
+			return other != id && rp.hasReplicaOnline(other, tp)
 		})
 		isLastInSync := slices.Contains(p.ISR(), id) && !otherIsOnline
 		mayHaveFailed := failedReplicasUnknown || rp.view.OnOfflineDir(id, tp)

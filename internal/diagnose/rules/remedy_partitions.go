@@ -3,6 +3,7 @@ package rules
 import (
 	"fmt"
 
+	"kstate/internal/cluster/state"
 	"kstate/model"
 	"kstate/model/finding"
 	"kstate/model/znode"
@@ -47,7 +48,7 @@ func (rp *remedyPlanner) needsISRRewrite(p *model.Partition) bool {
 // promptCleanElection returns plans that get the controller to elect a leader for tp, which has a
 // live in-sync replica.
 func (rp *remedyPlanner) promptCleanElection(tp model.TopicPartition) []Plan {
-	if rp.stateACLMayExcludeController(tp) {
+	if canWrite, _ := rp.controllerCanWriteState(tp); canWrite != state.Yes {
 		return []Plan{sequence(rp.openToBrokers(znode.TopicPartitionStatePath(tp)), moveController())}
 	}
 
@@ -62,13 +63,6 @@ func (rp *remedyPlanner) promptCleanElection(tp model.TopicPartition) []Plan {
 	}
 
 	return rp.restartAnyBroker("so that the controller elects leaders")
-}
-
-// stateACLMayExcludeController reports whether the ACL of tp's state znode may deny the controller's writes.
-func (rp *remedyPlanner) stateACLMayExcludeController(tp model.TopicPartition) bool {
-	excludesController := rp.znodes.Writers(znode.TopicPartitionStatePath(tp)) != nil
-	mayExcludeController := rp.unverifiedStateWriters(tp) != nil
-	return excludesController || mayExcludeController
 }
 
 // restartAnyBroker returns a plan that restarts the first live broker other than the controller. Use it
@@ -126,11 +120,11 @@ func (rp *remedyPlanner) needsUnclean(tp model.TopicPartition) bool {
 // replica is a better choice, the best plan moves it to the front before the election.
 func (rp *remedyPlanner) uncleanElectionPlans(tp model.TopicPartition, _ *model.Partition) []Plan {
 	electFirst := rp.electFirstOnlineReplica(tp)
-	reorderFirst, newOrder := rp.reorderAndElect(tp)
-	if newOrder == nil { // reordering is unnecessary or impossible
+	reordering, found := rp.feasibleReordering(tp)
+	if !found { // reordering is unnecessary or impossible
 		return []Plan{electFirst}
 	}
-	return []Plan{reorderFirst, electFirst}
+	return []Plan{rp.electAfterReordering(reordering), electFirst}
 }
 
 // electFirstOnlineReplica returns a plan for a plain unclean election of tp, such as "run an unclean
@@ -148,14 +142,4 @@ func (rp *remedyPlanner) electFirstOnlineReplica(tp model.TopicPartition) Plan {
 		plan = plan.withCaveat(note)
 	}
 	return plan
-}
-
-// reorderAndElect returns a plan that moves tp's best replica to the front and then requests an unclean
-// election. It also returns the new replica order, which is nil if reordering is unnecessary or impossible.
-func (rp *remedyPlanner) reorderAndElect(tp model.TopicPartition) (plan Plan, newOrder []int32) {
-	r, found := rp.feasibleReordering(tp)
-	if !found {
-		return Plan{}, nil
-	}
-	return rp.electAfterReordering(r), r.newOrder
 }

@@ -58,10 +58,6 @@ func findOfflinePartition(pass *checkPass, tp model.TopicPartition, p *model.Par
 	pass.report(f)
 }
 
-// knowsOnlyLeaderAndISR reports whether the brokers' registrations are unavailable, as they are under KRaft
-// and in pasted kafka-topics output.
-func (pass *checkPass) knowsOnlyLeaderAndISR() bool { return pass.view.KRaft || pass.isPastedOutput() }
-
 // whyPartitionIsOffline returns a clause that gives the main reason why p is offline.
 func (pass *checkPass) whyPartitionIsOffline(tp model.TopicPartition, p *model.Partition) string {
 	if pass.knowsOnlyLeaderAndISR() {
