@@ -24,7 +24,7 @@ type batches struct {
 	list             [][]command.LeaderChange // the canary batches, then the regular ones
 	canaryBatchCount int                      // usually 0 or 1
 
-	via           string                 // how requests reach the controller, such as viaZooKeeper
+	via           changeRoute            // how requests reach the controller, such as viaZooKeeper
 	pause         time.Duration          // between two batches
 	releases      model.ReleaseRange     // the Kafka releases that the cluster may be running
 	simulated     []command.LeaderChange // the changes to test on a simulated copy of the cluster
@@ -47,7 +47,7 @@ func (p *Plan) changesLeaders() bool { return p.batches != nil }
 // planBatches adds changes of leaders and replica orders to the plan, or refuses the plan if they
 // can't be requested. The cluster must come from the draft's latest read, d.lastSurvey.
 func (d *draft) planBatches(
-	cluster leaders.Cluster, changes []command.LeaderChange, via string, findRemaining remainingFunc,
+	cluster leaders.Cluster, changes []command.LeaderChange, via changeRoute, findRemaining remainingFunc,
 ) {
 	simulated := d.changesToSimulate(changes)
 	if len(simulated) < len(changes) {

@@ -18,7 +18,7 @@ import (
 // request to the controller.
 
 // checkBatchesRequestable refuses the plan if the changes can't be requested on the given route.
-func (d *draft) checkBatchesRequestable(changes []command.LeaderChange, via string) {
+func (d *draft) checkBatchesRequestable(changes []command.LeaderChange, via changeRoute) {
 	d.checkBatchRequestsSupported(changes, via)
 	if via == viaZooKeeper {
 		d.checkBatchZnodesFree(changes)
@@ -27,7 +27,7 @@ func (d *draft) checkBatchesRequestable(changes []command.LeaderChange, via stri
 
 // checkBatchRequestsSupported refuses the plan if the controller is too old for the Kafka requests
 // that the changes need. The refusal reads "Kafka before 2.4 has no request to reorder replicas, ...".
-func (d *draft) checkBatchRequestsSupported(changes []command.LeaderChange, via string) {
+func (d *draft) checkBatchRequestsSupported(changes []command.LeaderChange, via changeRoute) {
 	unclean := partitionsToElect(changes, model.OfflineUncleanStrategy)
 	switch {
 	case len(unclean) > 0:
@@ -67,7 +67,7 @@ func (d *draft) checkNoPendingRequest(path, kind string) bool {
 }
 
 // requestReorder adds the request or the write that gives partitions a new replica order.
-func (d *draft) requestReorder(v *model.View, reorders []znode.PartitionReassignment, via string) {
+func (d *draft) requestReorder(v *model.View, reorders []znode.PartitionReassignment, via changeRoute) {
 	if via != viaZooKeeper {
 		var lines []string
 		for _, r := range reorders {
@@ -89,7 +89,7 @@ func (d *draft) requestReorder(v *model.View, reorders []znode.PartitionReassign
 
 // requestElection adds the request or the write that starts an election. The znode can only request
 // a preferred election.
-func (d *draft) requestElection(strategy model.Strategy, partitions []model.TopicPartition, via string) {
+func (d *draft) requestElection(strategy model.Strategy, partitions []model.TopicPartition, via changeRoute) {
 	if via != viaZooKeeper {
 		title := fmt.Sprintf("ElectLeaders %s of %s",
 			strings.ToUpper(strategy.String()), text.Plural(len(partitions), "partition"))

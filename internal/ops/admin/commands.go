@@ -107,7 +107,7 @@ func (a *Administrator) reassignOperation(c command.Reassign) (*Operation, error
 		return a.Cancel(list)
 	}
 
-	return a.prepareReassignment(func(p *Planner, via string) (*Plan, error) {
+	return a.prepareReassignment(func(p *Planner, via changeRoute) (*Plan, error) {
 		if a.inControlMode() {
 			return p.reassignVia(list, via)
 		}
@@ -117,7 +117,7 @@ func (a *Administrator) reassignOperation(c command.Reassign) (*Operation, error
 
 // reassignPreferringZnode plans a reassignment through ZooKeeper. If no znode can express it, it plans a
 // request on the route via instead.
-func (p *Planner) reassignPreferringZnode(list []znode.PartitionReassignment, via string) (*Plan, error) {
+func (p *Planner) reassignPreferringZnode(list []znode.PartitionReassignment, via changeRoute) (*Plan, error) {
 	plan, err := p.Reassign(list)
 	if err != nil {
 		return plan, err
@@ -162,7 +162,7 @@ func (a *Administrator) uncleanElectionOperation(scope electionScope) (*Operatio
 	}
 
 	a.awaitRecentRequestZnodes() // the controller may still be handling the last request of an interrupted run
-	return a.prepareRouted(func(p *Planner, via string) (*Plan, error) {
+	return a.prepareRouted(func(p *Planner, via changeRoute) (*Plan, error) {
 		return p.electInScope(model.OfflineUncleanStrategy, scope, via)
 	})
 }

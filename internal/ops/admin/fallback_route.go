@@ -11,15 +11,12 @@ import (
 //  1. The plan for ZooKeeper calls requireRequest, which refuses it and sets its changeNeedingRequest.
 //  2. withFallbackRoute discards that plan, and makes one for the fallback client (see fallback_client.go).
 
-// A routedPlanFunc plans a change for the route via: viaZooKeeper, or else the name of the request's recipient.
-type routedPlanFunc func(p *Planner, via string) (*Plan, error)
-
-// viaAnyBroker is the route of a request that is planned from a saved snapshot, and so is never sent.
-const viaAnyBroker = "the brokers"
+// A routedPlanFunc plans a change for the given route.
+type routedPlanFunc func(p *Planner, via changeRoute) (*Plan, error)
 
 // requireRequest declares that a change, such as "an unclean election", needs an admin request, and reports
 // whether the route can carry one. If it can't, the plan is refused.
-func (d *draft) requireRequest(via, changeName string) bool {
+func (d *draft) requireRequest(via changeRoute, changeName string) bool {
 	if via != viaZooKeeper {
 		return true
 	}

@@ -70,13 +70,13 @@ func planElectionRequest(strategy model.Strategy) PlanFunc {
 }
 
 // planDrain plans to move all leadership off a broker.
-func planDrain(broker int32, via string) PlanFunc {
+func planDrain(broker int32, via changeRoute) PlanFunc {
 	cmd := command.MoveLeaders{Goal: command.DrainLeaders, Brokers: []int32{broker}}
 	return func(p *Planner) (*Plan, error) { return p.MoveLeaders(cmd, via, "") }
 }
 
 // planLeaderMove plans to carry out command in one topic only.
-func planLeaderMove(topic string, cmd command.MoveLeaders, via string) PlanFunc {
+func planLeaderMove(topic string, cmd command.MoveLeaders, via changeRoute) PlanFunc {
 	cmd.Scope.Subject = model.Subject{Kind: model.TopicSubject, Topic: topic}
 	return func(p *Planner) (*Plan, error) { return p.MoveLeaders(cmd, via, "") }
 }

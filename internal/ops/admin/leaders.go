@@ -22,12 +22,12 @@ import (
 // An unclean election chooses the live replica that would lose the fewest records, if the brokers' responses show it.
 //
 // Kafka: PreferredReplicaLeaderElectionCommand, LeaderElectionCommand.
-func (p *Planner) Elect(strategy model.Strategy, topic string, partitions []int32, via string) (*Plan, error) {
+func (p *Planner) Elect(strategy model.Strategy, topic string, partitions []int32, via changeRoute) (*Plan, error) {
 	return p.electInScope(strategy, electionScope{topic: topic, partitions: partitions, broker: model.NoBroker}, via)
 }
 
 // electInScope is like Elect, but takes a scope. It must select by topic and partitions, not by broker or by list.
-func (p *Planner) electInScope(strategy model.Strategy, scope electionScope, via string) (*Plan, error) {
+func (p *Planner) electInScope(strategy model.Strategy, scope electionScope, via changeRoute) (*Plan, error) {
 	d := p.newDraft(electionTitle(strategy, scope), scope.topic)
 	d.elect(strategy, scope, via)
 	return d.finish()
@@ -49,7 +49,7 @@ func electionTitle(strategy model.Strategy, scope electionScope) string {
 }
 
 // ElectListed is like Elect but accepts partitions from any topics. The list must be sorted and non-empty.
-func (p *Planner) ElectListed(strategy model.Strategy, list []model.TopicPartition, via string) (*Plan, error) {
+func (p *Planner) ElectListed(strategy model.Strategy, list []model.TopicPartition, via changeRoute) (*Plan, error) {
 	// If there is only one topic, the operator confirms the plan by typing its name.
 	confirmWord := ""
 	if list[0].Topic == list[len(list)-1].Topic {
@@ -70,7 +70,7 @@ func (p *Planner) ElectOnBroker(id int32) (*Plan, error) {
 }
 
 // elect plans, in batches, the elections that the partitions in scope need.
-func (d *draft) elect(strategy model.Strategy, scope electionScope, via string) {
+func (d *draft) elect(strategy model.Strategy, scope electionScope, via changeRoute) {
 	isUnclean := strategy == model.OfflineUncleanStrategy
 	if isUnclean {
 		d.plan.Risk = command.MayLoseData

@@ -15,13 +15,13 @@ import (
 //
 // The plan sends requests to the brokers named by via, or writes znodes if via is empty. Unless it restores, it
 // saves the previous replica order to the file saveTo, or to a default file if saveTo is empty.
-func (p *Planner) MoveLeaders(cmd command.MoveLeaders, via, saveTo string) (*Plan, error) {
+func (p *Planner) MoveLeaders(cmd command.MoveLeaders, via changeRoute, saveTo string) (*Plan, error) {
 	d := p.newDraft("change leaders", cmd.Scope.Subject.Topic)
 	d.moveLeaders(cmd, via, saveTo)
 	return d.finish()
 }
 
-func (d *draft) moveLeaders(cmd command.MoveLeaders, via, saveTo string) {
+func (d *draft) moveLeaders(cmd command.MoveLeaders, via changeRoute, saveTo string) {
 	d.plan.lossIsRequested = cmd.Unclean // allowing unclean elections accepts their loss
 	cluster := d.surveyTopicOrAll(cmd.Scope.Subject.Topic, cmd.Partitions)
 	if d.err != nil {
@@ -67,7 +67,7 @@ func (d *draft) planUnchangedLeaders(cmd command.MoveLeaders, leaderPlan *comman
 
 // planLeaderChanges completes a plan by splitting leaderPlan's changes into batches.
 func (d *draft) planLeaderChanges(
-	cluster leaders.Cluster, cmd command.MoveLeaders, leaderPlan *command.LeaderPlan, via string,
+	cluster leaders.Cluster, cmd command.MoveLeaders, leaderPlan *command.LeaderPlan, via changeRoute,
 ) {
 	d.plan.Outcome = leaderPlan.Outcome
 	if leaderPlan.LosesRecords() {
@@ -87,7 +87,7 @@ func (d *draft) planLeaderChanges(
 
 // requireRequestForUncleanMove refuses the plan unless the route can carry an unclean election: "an unclean
 // election of broker 2, which is not in sync, can't be requested through ZooKeeper".
-func (d *draft) requireRequestForUncleanMove(cmd command.MoveLeaders, via string) {
+func (d *draft) requireRequestForUncleanMove(cmd command.MoveLeaders, via changeRoute) {
 	newLeader := "the new leader"
 	if cmd.Goal == command.NamedLeader {
 		newLeader = fmt.Sprintf("broker %d", cmd.Leader)
@@ -96,7 +96,7 @@ func (d *draft) requireRequestForUncleanMove(cmd command.MoveLeaders, via string
 }
 
 // Restore plans to restore the replica order saved in f.
-func (p *Planner) Restore(f *order.File, via string) (*Plan, error) {
+func (p *Planner) Restore(f *order.File, via changeRoute) (*Plan, error) {
 	// This draft only compares the cluster IDs. MoveLeaders starts its own, and checks the controller.
 	d := p.newDraftAllowingKRaft("restore the order of the replicas", "")
 	if d.plan.ClusterID != f.ClusterID {

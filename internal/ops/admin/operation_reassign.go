@@ -11,7 +11,7 @@ import (
 
 // Reassign prepares the reassignment of partitions to the replicas in list.
 func (a *Administrator) Reassign(list []znode.PartitionReassignment) (*Operation, error) {
-	return a.prepareReassignment(withThrottle(func(p *Planner, via string) (*Plan, error) {
+	return a.prepareReassignment(withThrottle(func(p *Planner, via changeRoute) (*Plan, error) {
 		return p.reassignVia(list, via)
 	}))
 }
@@ -19,7 +19,7 @@ func (a *Administrator) Reassign(list []znode.PartitionReassignment) (*Operation
 // Cancel prepares the cancellation of the reassignments of the partitions in list. No znode can express
 // that, so it always takes a request.
 func (a *Administrator) Cancel(list []znode.PartitionReassignment) (*Operation, error) {
-	return a.prepareReassignment(withThrottle(func(p *Planner, via string) (*Plan, error) {
+	return a.prepareReassignment(withThrottle(func(p *Planner, via changeRoute) (*Plan, error) {
 		return p.ReassignByRequest(ReassignmentEntries(list, true /* cancel */), via)
 	}))
 }

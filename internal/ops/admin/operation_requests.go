@@ -19,28 +19,28 @@ import (
 
 // Elect prepares a preferred or unclean election (see Planner.Elect).
 func (a *Administrator) Elect(s model.Strategy, topic string, partitions []int32) (*Operation, error) {
-	return a.prepareLeaderChange(func(p *Planner, via string) (*Plan, error) {
+	return a.prepareLeaderChange(func(p *Planner, via changeRoute) (*Plan, error) {
 		return p.Elect(s, topic, partitions, via)
 	})
 }
 
 // ElectListed prepares an election for the listed partitions (see Planner.ElectListed).
 func (a *Administrator) ElectListed(s model.Strategy, list []model.TopicPartition) (*Operation, error) {
-	return a.prepareLeaderChange(func(p *Planner, via string) (*Plan, error) {
+	return a.prepareLeaderChange(func(p *Planner, via changeRoute) (*Plan, error) {
 		return p.ElectListed(s, list, via)
 	})
 }
 
 // MoveLeaders prepares an operation that changes partition leaders (see Planner.MoveLeaders).
 func (a *Administrator) MoveLeaders(cmd command.MoveLeaders, saveTo string) (*Operation, error) {
-	return a.prepareLeaderChange(func(p *Planner, via string) (*Plan, error) {
+	return a.prepareLeaderChange(func(p *Planner, via changeRoute) (*Plan, error) {
 		return p.MoveLeaders(cmd, via, saveTo)
 	})
 }
 
 // Restore prepares an operation that restores the replica order saved in f (see Planner.Restore).
 func (a *Administrator) Restore(f *order.File) (*Operation, error) {
-	return a.prepareLeaderChange(func(p *Planner, via string) (*Plan, error) {
+	return a.prepareLeaderChange(func(p *Planner, via changeRoute) (*Plan, error) {
 		return p.Restore(f, via)
 	})
 }
@@ -53,7 +53,7 @@ func (a *Administrator) prepareLeaderChange(makePlan routedPlanFunc) (*Operation
 
 // via returns the name of the configured route, as a plan shows it to the operator: viaEngine, the addresses of the
 // brokers that get the requests, or viaZooKeeper.
-func (a *Administrator) via() string {
+func (a *Administrator) via() changeRoute {
 	switch {
 	case a.Engine != nil:
 		return viaEngine

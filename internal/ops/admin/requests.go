@@ -12,12 +12,14 @@ import (
 // are planned from the znodes like any other. The plan only describes the request, and an Operation sends it.
 
 // A changeRoute says how a change reaches the controller. It is either the addresses of the brokers to which kstate
-// sends a request, or one of viaZooKeeper, viaTool and viaEngine (kstate is the controller itself).
+// sends a request, or one of the constants below. A plan shows a request's route after the word "via".
 type changeRoute = string
 
 const (
 	viaZooKeeper changeRoute = ""                             // kstate writes a znode
 	viaTool      changeRoute = "kafka-reassign-partitions.sh" // the operator runs Kafka's tool
+	viaEngine    changeRoute = "kstate's own controller"      // kstate calls the Engine
+	viaAnyBroker changeRoute = "the brokers"                  // planned from a saved snapshot, and never sent
 )
 
 // isRouteToBrokers reports whether kstate itself sends a request to brokers.
@@ -122,6 +124,3 @@ func (p *Plan) checkSameCluster(reportedID, addresses string) {
 	}
 	p.addPassedCheck(checkName, fmt.Sprintf("%s belongs to cluster %s", addresses, reportedID))
 }
-
-// viaEngine is the route of a request that goes to the Engine. A plan shows it as "via kstate's own controller".
-const viaEngine = "kstate's own controller"

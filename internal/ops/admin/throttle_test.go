@@ -54,7 +54,8 @@ func planThrottledMove(rate throttle.Rate) PlanFunc {
 	return func(p *Planner) (*Plan, error) {
 		p.Throttle = rate
 		move := []znode.PartitionReassignment{moveTo("u-0", 1)}
-		return withThrottle(func(p *Planner, via string) (*Plan, error) { return p.reassignVia(move, via) })(p, viaZooKeeper)
+		reassign := func(p *Planner, via changeRoute) (*Plan, error) { return p.reassignVia(move, via) }
+		return withThrottle(reassign)(p, viaZooKeeper)
 	}
 }
 
