@@ -170,7 +170,7 @@ func TestStoredBundles(t *testing.T) {
 
 func znodesAtEndOfBundle(t *testing.T, path string) history.Znodes {
 	loaded := clitest.LoadHistory(t, path)
-	finalState, _ := loaded.Frame.History.Moment(loaded.LastKnownIndex) // Last is the last record with a known state
+	finalState, _ := loaded.Frame.History.Moment(loaded.LastKnownIndex) // LastKnownIndex is the last record with a known state
 	return finalState.Znodes
 }
 
