@@ -89,7 +89,7 @@ func useUserThatBrokersReject(m *securedMigration, stranger map[string]string) {
 	m.checkConfigFiles(stranger, clitest.ExitFound, "super.users lack User:CN=stranger")
 	m.restartQuorumWith(stranger)
 
-	m.waitForAlarm(`(?s)brokers 1, 2, 3 do not hear.*super\.users.*server\.log`)
+	m.waitForAlarm(`(?s)brokers 1, 2 and 3 do not hear.*super\.users.*server\.log`)
 	m.checkStopNotApproved()
 	m.dashboard.Await(migrationTimeout, "the warning", clitest.ContainsAll("Next: stop no broker"))
 }
