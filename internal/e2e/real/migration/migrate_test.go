@@ -120,7 +120,7 @@ func TestRealMigrationRolledBack(t *testing.T) {
 
 	// Return the brokers to ZooKeeper mode.
 	brokers := m.waitForKstate(asOperator, "migrate status", clitest.ExitOK,
-		goBack+`restart brokers ([\d, ]+) in ZooKeeper mode first, with the migration flag, one at a time`)
+		goBack+`restart brokers ([\d, and]+?) in ZooKeeper mode first, with the migration flag, one at a time`)
 	m.rollBrokers(realkafka.HybridMode, parseIDs(brokers)...)
 
 	// Stop the KRaft controllers, and let a broker become the controller.
