@@ -95,7 +95,8 @@ func withdrawalLines(w model.Withdrawal) []string {
 		lines = append(lines, fmt.Sprintf("%s: restore leader %s, ISR %s", l.TopicPartition, model.LeaderName(l.Leader), model.JoinIDs(l.ISR)))
 	}
 	if w.Gone != nil {
-		lines = append(lines, "take "+model.NameBrokers(w.Gone)+" out of the ISRs, and raise those partitions' leader epochs")
+		gone := model.NameBrokers(w.Gone)
+		lines = append(lines, "take "+gone+" out of the ISRs, and raise those partitions' leader epochs")
 	}
 	for _, r := range w.Reassignments {
 		lines = append(lines, fmt.Sprintf("%s: restore replicas %s", r.TopicPartition, model.JoinIDs(r.Target)))

@@ -178,7 +178,11 @@ func loadSavedCluster(inv *invocation, a *admin.Administrator, settings admin.Se
 	}
 
 	settings.Broker = a.SavedSnapshot.Config.Settings
-	a.Planner = &admin.Planner{Znodes: admin.NewSnapshotSource(a.SavedSnapshot), ClusterName: from.String(), Settings: settings}
+	a.Planner = &admin.Planner{
+		Znodes:      admin.NewSnapshotSource(a.SavedSnapshot),
+		ClusterName: from.String(),
+		Settings:    settings,
+	}
 	return nil
 }
 

@@ -74,7 +74,9 @@ func electNamedLeader(inv *invocation, strategy model.Strategy) error {
 // electListed holds elections for the partitions in a file for kafka-leader-election.
 func electListed(inv *invocation, strategy model.Strategy) error {
 	if inv.get(electionFileFlag) == "-" && !inv.hasAny(yesFlag, dryRunFlag) {
-		return inv.usageErrorf("--%s -: you cannot confirm while the file comes from standard input; pass --yes or --dry-run", electionFileFlag.Name())
+		return inv.usageErrorf(
+			"--%s -: you cannot confirm while the file comes from standard input; pass --yes or --dry-run",
+			electionFileFlag.Name())
 	}
 	partitions, err := parseFileInFlag(inv, electionFileFlag, toolfile.ReadElection)
 	if err != nil {

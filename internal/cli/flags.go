@@ -75,7 +75,13 @@ func newFlag[T any](name, placeholder, usage string, parse func(string) (T, erro
 		return value
 	}
 
-	spec := flagSpec{name: name, placeholder: placeholder, usage: usage, check: check, complete: cobra.NoFileCompletions}
+	spec := flagSpec{
+		name:        name,
+		placeholder: placeholder,
+		usage:       usage,
+		check:       check,
+		complete:    cobra.NoFileCompletions,
+	}
 	return &flagHandle[T]{flagSpec: spec, parse: parseLast}
 }
 

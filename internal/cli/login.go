@@ -95,7 +95,8 @@ func addLogin(inv *invocation, opt *zkwatch.Options) (err error) {
 	// A file without credentials for ZooKeeper is probably a mistake, unless the command may need
 	// it to log in to brokers.
 	if opt.SASL == nil && inv.hasJAAS() && !mayLogInToBrokers(inv) {
-		inv.notify(fmt.Sprintf("--jaas %s has no Client section, so it has no credentials for ZooKeeper", inv.get(jaasFlag)))
+		inv.notify(fmt.Sprintf("--jaas %s has no Client section, so it has no credentials for ZooKeeper",
+			inv.get(jaasFlag)))
 	}
 	return nil
 }

@@ -71,7 +71,11 @@ func replayInputOptions(inv *invocation, files []string) (replay.RecordingOption
 		At:               inv.get(atFlag),
 		InferTransitions: inv.has(transitionsFlag),
 		Notify:           inv.notify,
-		ReplayOptions:    source.ReplayOptions{Chroot: inv.get(chrootFlag), From: inv.get(fromFlag), To: inv.get(toFlag)},
+		ReplayOptions: source.ReplayOptions{
+			Chroot: inv.get(chrootFlag),
+			From:   inv.get(fromFlag),
+			To:     inv.get(toFlag),
+		},
 	}
 
 	logs := inv.get(logFilesFlag)

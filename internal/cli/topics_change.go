@@ -170,7 +170,9 @@ func newDeleter(inv *invocation) func(topic string) error {
 		return runOperation(inv, func(a *admin.Administrator) (*admin.Operation, error) {
 			prober = cmp.Or(prober, a.Probe)
 			a.Probe = prober
-			return a.PrepareWithSharedQueries(round, func(p *admin.Planner) (*admin.Plan, error) { return p.DeleteTopic(topic) })
+			return a.PrepareWithSharedQueries(round, func(p *admin.Planner) (*admin.Plan, error) {
+				return p.DeleteTopic(topic)
+			})
 		})
 	}
 }

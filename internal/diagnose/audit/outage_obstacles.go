@@ -72,8 +72,9 @@ func (a *Result) failoverObstacle(brokers []int32) objection {
 	}
 
 	// If the controller stops too, its successor must not make things worse.
-	if f := rules.First(a.Findings, rules.KindsWorsenedByFailover...); f != nil && wouldStop(a.Cluster.Controller().ID) {
-		return objectionWith("the resulting controller failover would do harm", f)
+	worsened := rules.First(a.Findings, rules.KindsWorsenedByFailover...)
+	if worsened != nil && wouldStop(a.Cluster.Controller().ID) {
+		return objectionWith("the resulting controller failover would do harm", worsened)
 	}
 	return objection{}
 }

@@ -34,7 +34,11 @@ func (j *judge) blockerModeFor(p rules.Plan) blockerMode {
 // which must be sorted most severe first.
 func (a *Audit) questionOf(findings []finding.Finding, mode blockerMode) whatif.Question {
 	q := whatif.Question{
-		Required: slices.Concat(a.checker.PrerequisiteTopics(), a.checker.SkewSample(), a.checker.StuckControllerSample()),
+		Required: slices.Concat(
+			a.checker.PrerequisiteTopics(),
+			a.checker.SkewSample(),
+			a.checker.StuckControllerSample(),
+		),
 	}
 
 	for i := range findings {

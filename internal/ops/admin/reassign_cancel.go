@@ -88,7 +88,8 @@ func (d *draft) findCancellations(topic string) (entries []model.ReassignmentTar
 
 	return entries, slices.Concat(
 		describeUncancelled(beingDeleted, "the topic is being deleted. See: kstate audit"),
-		describeUncancelled(notStarted, "the controller has not started the reassignment yet. See: kstate why controller"),
+		describeUncancelled(notStarted,
+			"the controller has not started the reassignment yet. See: kstate why controller"),
 		describeUncancelled(survey.unparsableTopics(), "the topic's znode cannot be read. See: kstate audit"),
 	)
 }

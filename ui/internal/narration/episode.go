@@ -178,7 +178,8 @@ func EventTitle(e *history.Episode) string {
 			return isrChangeTitle(e)
 		}
 		request := event.Request
-		return fmt.Sprintf("broker %d asked to change %s", request.BrokerID, text.Plural(len(request.Partitions), "ISR"))
+		isrs := text.Plural(len(request.Partitions), "ISR")
+		return fmt.Sprintf("broker %d asked to change %s", request.BrokerID, isrs)
 	case *model.PartitionReassignmentIsrChange:
 		return "the ISR of " + event.TopicPartition.String() + " changed during its reassignment"
 	case *model.OperatorElection:

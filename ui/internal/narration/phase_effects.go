@@ -158,9 +158,11 @@ func isrWriteSentence(intent *model.Intent, partitionCount int, tense Tense) str
 
 	var sentence string
 	if change.Left {
-		sentence = tense.Choose("Shrank ", "Shrink ") + fmt.Sprintf("%s: broker %d has fallen behind", isrs, change.Broker)
+		sentence = fmt.Sprintf("%s %s: broker %d has fallen behind",
+			tense.Choose("Shrank", "Shrink"), isrs, change.Broker)
 	} else {
-		sentence = tense.Choose("Expanded ", "Expand ") + fmt.Sprintf("%s: broker %d has caught up", isrs, change.Broker)
+		sentence = fmt.Sprintf("%s %s: broker %d has caught up",
+			tense.Choose("Expanded", "Expand"), isrs, change.Broker)
 	}
 
 	if len(intent.ISRs) > 1 {
