@@ -139,5 +139,12 @@ func (c *logCluster) updateController(a *author) {
 // authorIsController reports whether the current line is attributed to a controller.
 func (c *logCluster) authorIsController() bool { return strings.HasPrefix(c.entry.Who, "controller") }
 
+// authorHasControllerLog reports whether the current line's author has been seen in a controller.log.
+func (c *logCluster) authorHasControllerLog() bool {
+	return c.controllersWithLog[strings.TrimPrefix(c.entry.Who, observerPrefix)]
+}
+
+const observerPrefix = "seen by "
+
 // showAuthorAsObserver changes the current line's author from "controller 1" to "seen by controller 1".
-func (c *logCluster) showAuthorAsObserver() { c.entry.Who = "seen by " + c.entry.Who }
+func (c *logCluster) showAuthorAsObserver() { c.entry.Who = observerPrefix + c.entry.Who }

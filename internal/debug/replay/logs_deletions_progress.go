@@ -169,6 +169,7 @@ func (c *logCluster) handleDeletionResumed(_ string, m []string) {
 	deletion.Halted = false
 	deletion.Reason = ""
 	deletion.Awaited = nil
+	deletion.Blocking = nil
 	deletion.Resumed = c.line.At
 }
 
@@ -182,7 +183,7 @@ func (c *logCluster) followReplicaDeletion(topic string, broker int32, state str
 	}
 
 	// This controller's controller.log, if it was supplied, gives the same facts to the handlers above.
-	if c.controllersWithLog[c.entry.Who] {
+	if c.authorHasControllerLog() {
 		return
 	}
 
@@ -197,11 +198,8 @@ func (c *logCluster) followReplicaDeletion(topic string, broker int32, state str
 // addBlockingBroker records that a topic's deletion is halted and waits for the given broker.
 func (c *logCluster) addBlockingBroker(topic string, broker int32) {
 	deletion := c.recordPendingDeletion(topic)
-	if !deletion.Halted {
-		deletion.Halted = true
-		deletion.Awaited = nil // Those brokers were merely still deleting their replicas.
-	}
-	if !slices.Contains(deletion.Awaited, broker) {
-		deletion.Awaited = append(deletion.Awaited, broker)
+	deletion.Halted = true
+	if !slices.Contains(deletion.Blocking, broker) {
+		deletion.Blocking = append(deletion.Blocking, broker)
 	}
 }

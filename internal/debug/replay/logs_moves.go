@@ -55,7 +55,7 @@ func (c *logCluster) handleReassignmentInProgress(text string, m []string) {
 
 	// Without this controller's controller.log, the reassignment's end might not show, and it would
 	// seem to be stuck.
-	if !c.controllersWithLog[c.entry.Who] {
+	if !c.authorHasControllerLog() {
 		return
 	}
 	if assignment, inProgress := parseReassignment(text); inProgress {

@@ -72,7 +72,13 @@ func (a *analysis) moveState(tp model.TopicPartition, offline []model.TopicParti
 
 func (a *analysis) deletionState(topic string, movingTopics map[string]bool) workState {
 	w := a.deletions[topic]
-	down := a.downAmong(slices.Concat(w.Awaited, a.hostsOf(topic)))
+
+	// Unless the logs blame a broker, any of those that were deleting their replicas may be the obstacle.
+	suspects := w.Blocking
+	if len(suspects) == 0 {
+		suspects = w.Awaited
+	}
+	down := a.downAmong(slices.Concat(suspects, a.hostsOf(topic)))
 
 	// Without a known obstacle, a deletion needs action only once it has taken too long.
 	statusByAge := unfinished
@@ -83,15 +89,15 @@ func (a *analysis) deletionState(topic string, movingTopics map[string]bool) wor
 
 	switch {
 	case !a.coversControllersSince(w.run, w.lastAt):
-		return workState{kind: deletionElsewhere, status: unfinished, brokers: w.Awaited}
+		return workState{kind: deletionElsewhere, status: unfinished, brokers: suspects}
 	case !w.Halted:
 		return workState{kind: runningDeletion, status: statusByAge, brokers: w.Awaited}
 	case len(down) > 0:
 		return workState{kind: deletionBehindBroker, status: needsAction, brokers: down}
 	case movingTopics[topic], w.Reason == model.ReassignmentInProgress:
 		return workState{kind: deletionBehindMove, status: unfinished}
-	case len(w.Awaited) > 0:
-		return workState{kind: deletionBehindReplica, status: needsAction, brokers: w.Awaited}
+	case len(w.Blocking) > 0:
+		return workState{kind: deletionBehindReplica, status: needsAction, brokers: w.Blocking}
 	case w.Reason != "":
 		return workState{kind: deletionBehindSomeReplica, status: needsAction}
 	}

@@ -19,9 +19,10 @@ type Work struct {
 	Target []int32 // the target replicas
 
 	// For a deletion.
-	Halted  bool                   // the topic is marked ineligible for deletion
-	Reason  model.IneligibleReason // why it is ineligible; empty if not logged
-	Resumed int64                  // when the controller last asked the brokers to delete the replicas
+	Halted   bool                   // the topic is marked ineligible for deletion
+	Blocking []int32                // the brokers whose replicas the logs blame for the halt
+	Reason   model.IneligibleReason // why it is ineligible; empty if not logged
+	Resumed  int64                  // when the controller last asked the brokers to delete the replicas
 
 	run             *run  // the controller run that last logged this work
 	firstAt, lastAt int64 // the times of the first and last lines about it

@@ -32,6 +32,7 @@ const (
 func TestUnfinishedDeletions(t *testing.T) {
 	const (
 		deletionHalted   = deletionPrefix + "Halted deletion of topics a"
+		deletingOn1And2  = deletionPrefix + "Deletion for replicas 1,2 for partition a-0 of topic a in progress"
 		stateChanged     = "TRACE [Controller id=3 epoch=1] Changed "
 		partitionRemoved = stateChanged + "partition a-0 state from OfflinePartition to NonExistentPartition"
 	)
@@ -78,6 +79,22 @@ func TestUnfinishedDeletions(t *testing.T) {
 				deletionPrefix+"Deletion for replicas 2 for partition a-0 of topic a in progress",
 			),
 			want: []string{"To act on:", "a has not ended", "broker 2"},
+		},
+		{
+			name:       "halted while two brokers are deleting, and the log blames neither",
+			log:        logOf(liveBrokers("1,2,3"), deletionRequested, deletingOn1And2, deletionHalted+" due to replica deletion failure"),
+			want:       []string{"To act on:", "is waiting for a replica"},
+			wantAbsent: []string{"replicas on broker"},
+		},
+		{
+			name: "halted while two brokers are deleting, and the log then blames one",
+			log:  logOf(liveBrokers("1,2,3"), deletionRequested, deletingOn1And2, deletionHalted, replicaOn2IsDead),
+			want: []string{"To act on:", "replicas on broker 2 ("},
+		},
+		{
+			name: "halted while two brokers are deleting, and one of them is down",
+			log:  logOf(deletionRequested, deletingOn1And2, liveBrokers("1,3"), deletionHalted),
+			want: []string{"To act on:", "a is waiting for broker 2 (", "start broker 2"},
 		},
 		{
 			name: "inherited from an earlier controller",
@@ -182,6 +199,18 @@ func TestUnfinishedReassignments(t *testing.T) {
 		{
 			name: "new replica is catching up",
 			log:  logOf(reassignmentBegins),
+			want: stillReplicating,
+		},
+		{
+			name: "inherited, in a line that also shows a leader's change to the ISR",
+			log: logOf(
+				electedIn(2),
+				"INFO [Controller id=3 epoch=2] Changed partition a-1 from OfflinePartition to OnlinePartition with state "+
+					"LeaderAndIsr(leader=2, leaderEpoch=8, isr=List(2, 1), zkVersion=8)",
+				"INFO [Controller id=3 epoch=2] Sent LeaderAndIsr request (Leader:2,ISR:2,LeaderEpoch:8,ZkVersion:9) "+
+					"with new replica assignment ReplicaAssignment(replicas=4,2,1, addingReplicas=4, removingReplicas=1) "+
+					"to leader 2 for partition being reassigned a-1",
+			),
 			want: stillReplicating,
 		},
 		{
