@@ -40,10 +40,15 @@ func AskQuorum(
 		controllers = configuredControllers(fileSettings)
 	}
 
-	q := queryControllers(ctx, c, controllers, migration)
-	if q.Leader == nil {
-		q.findLeaderThroughBroker(ctx, c, nodes)
+	query := func() Quorum {
+		q := queryControllers(ctx, c, controllers, migration)
+		if q.Leader == nil {
+			q.findLeaderThroughBroker(ctx, c, nodes)
+		}
+		return q
 	}
+
+	q := query()
 	if !q.appearsLeaderless() {
 		return q
 	}
@@ -54,7 +59,7 @@ func AskQuorum(
 		return q
 	case <-time.After(electionTime):
 	}
-	q = queryControllers(ctx, c, controllers, migration)
+	q = query()
 	q.Leaderless = q.appearsLeaderless()
 	return q
 }

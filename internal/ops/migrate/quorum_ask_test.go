@@ -3,6 +3,7 @@ package migrate
 import (
 	"fmt"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -214,6 +215,47 @@ func TestAskQuorumRecognizesQuorumThatNeverHadLeader(t *testing.T) {
 	}
 	if len(got.Controllers) != 1 {
 		t.Errorf("got %d controllers, want 1: %v", len(got.Controllers), got.Controllers)
+	}
+}
+
+// The only controller that kstate can reach has no leader, because it is cut off from the others. They
+// elect one while kstate waits, which only a broker can tell.
+func TestAskQuorumAsksBrokerAgainAfterElection(t *testing.T) {
+	skipElectionWait(t)
+	cutOffController := startFakeNode(t, func(_ kmsg.Request, resp kmsg.Response) {
+		switch resp := resp.(type) {
+		case *kmsg.ApiVersionsResponse:
+			advertiseAPIs(resp, kmsg.ApiVersions, kmsg.DescribeQuorum)
+		case *kmsg.DescribeQuorumResponse:
+			resp.ErrorCode = int16(model.ErrUnknownServerError)
+		}
+	})
+
+	var wasAsked atomic.Bool
+	broker := startFakeNode(t, func(_ kmsg.Request, resp kmsg.Response) {
+		switch resp := resp.(type) {
+		case *kmsg.ApiVersionsResponse:
+			advertiseAPIs(resp, kmsg.ApiVersions, kmsg.DescribeQuorum)
+		case *kmsg.DescribeQuorumResponse:
+			partition := kmsg.DescribeQuorumResponseTopicPartition{ErrorCode: int16(model.ErrNotLeaderOrFollower)}
+			if wasAsked.Swap(true) {
+				partition = kmsg.DescribeQuorumResponseTopicPartition{LeaderID: 3002, LeaderEpoch: 2}
+			}
+			resp.Topics = []kmsg.DescribeQuorumResponseTopic{
+				{Partitions: []kmsg.DescribeQuorumResponseTopicPartition{partition}},
+			}
+		}
+	})
+	settings := map[string]string{votersSetting: "3001@" + cutOffController}
+	nodes := map[int32]*Node{1: {Address: broker, Mode: KRaftMode, Settings: settings}}
+
+	got := AskQuorum(t.Context(), newPlaintextClient(t, broker), nodes, nil, nil)
+
+	if got.Leaderless {
+		t.Error("Leaderless = true, want false")
+	}
+	if got.Leader == nil || got.Leader.ID != 3002 {
+		t.Errorf("Leader = %+v, want controller 3002", got.Leader)
 	}
 }
 
