@@ -50,6 +50,25 @@ func TestDeadBrokerCanBeRetired(t *testing.T) {
 			},
 		},
 		{
+			name:     "nothing is copied if every broker has a replica",
+			change:   withAllBrokersAnd9,
+			command:  "why broker 9",
+			dontWant: []string{"copies data"},
+		},
+		{
+			name:    "data is copied although there will be fewer replicas",
+			change:  withTopic("t", replicas(9, 8, 7, 1), noLeader, isr(9)),
+			command: "why broker 9",
+			want:    []string{"which copies data", "--allow-fewer-replicas"},
+		},
+		{
+			name: "data is copied although another partition is only edited",
+			change: allOf(withDeadFollower9,
+				withTopic("u", replicas(9, 8, 7, 6), noLeader, isr(9))),
+			command: "why broker 9",
+			want:    []string{"which copies data"},
+		},
+		{
 			name:    "two brokers are gone",
 			change:  withTopic("t", replicas(9, 8, 1), noLeader, isr(9)),
 			command: "why broker 9",

@@ -90,7 +90,7 @@ func (rp *remedyPlanner) brokersToRetire() []int32 {
 	}
 
 	// The replicas need a healthy broker to move to.
-	if rp.countBrokersFitToLead() == 0 {
+	if len(rp.brokersFitToLead()) == 0 {
 		return nil
 	}
 
@@ -114,8 +114,8 @@ func (rp *remedyPlanner) isKnownToHaveRun(id int32) bool {
 	return len(rp.reassignmentsToUnusedBroker(id)) == 0
 }
 
-// countBrokersFitToLead returns the number of live brokers that have no known reason not to lead. Only
-// those are given the dead brokers' replicas.
-func (rp *remedyPlanner) countBrokersFitToLead() int {
-	return len(slices.DeleteFunc(slices.Clone(rp.view.Live()), rp.unfitToLead))
+// brokersFitToLead returns the live brokers that have no known reason not to lead. Only those are given
+// the dead brokers' replicas.
+func (rp *remedyPlanner) brokersFitToLead() []int32 {
+	return slices.DeleteFunc(slices.Clone(rp.view.Live()), rp.unfitToLead)
 }

@@ -26,12 +26,13 @@ type retirement struct {
 	emptied       []model.TopicPartition // those in toEdit that will lose all their records
 	truncated     []model.TopicPartition // those in toReassign that will lose their newest records
 	fewerReplicas []model.TopicPartition // those that have more replicas than there are brokers left
+	copiesData    bool                   // one in toReassign will get a new replica
 }
 
 // retirementOf groups the partitions that have a replica on any of the given brokers.
 func (rp *remedyPlanner) retirementOf(dead []int32) *retirement {
 	r := &retirement{deadBrokers: dead}
-	brokersLeft := rp.countBrokersFitToLead()
+	brokersLeft := rp.brokersFitToLead()
 
 	for t := range rp.view.Topics() {
 		// An edit would let the topic's deletion finish, which nobody wants for an internal topic.
@@ -57,8 +58,9 @@ func (rp *remedyPlanner) retirementOf(dead []int32) *retirement {
 }
 
 // add records the repair and its side effects for a partition whose topic isn't being deleted.
-func (r *retirement) add(tp model.TopicPartition, p *model.Partition, needsUnclean bool, brokersLeft int) {
-	if len(p.Assignment.Target()) > brokersLeft {
+func (r *retirement) add(tp model.TopicPartition, p *model.Partition, needsUnclean bool, brokersLeft []int32) {
+	target := p.Assignment.Target()
+	if len(target) > len(brokersLeft) {
 		r.fewerReplicas = append(r.fewerReplicas, tp)
 	}
 
@@ -73,6 +75,10 @@ func (r *retirement) add(tp model.TopicPartition, p *model.Partition, needsUncle
 	}
 
 	r.toReassign = append(r.toReassign, tp)
+	hasReplacement := slices.ContainsFunc(brokersLeft, func(id int32) bool { return !slices.Contains(target, id) })
+	if hasReplacement && overlap(target, r.deadBrokers) {
+		r.copiesData = true
+	}
 	if needsUnclean {
 		r.truncated = append(r.truncated, tp)
 	}
@@ -121,7 +127,7 @@ func (rp *remedyPlanner) fewerReplicasWarning(partitions []model.TopicPartition)
 	if len(partitions) == 0 {
 		return Plan{}
 	}
-	brokersLeft := rp.countBrokersFitToLead()
+	brokersLeft := len(rp.brokersFitToLead())
 	warning := fmt.Sprintf(
 		"too few brokers remain, so the replication factor of %s will drop to %d unless you add a broker first",
 		NamePartitions(partitions), brokersLeft)

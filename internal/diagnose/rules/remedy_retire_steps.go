@@ -126,9 +126,8 @@ func (rp *remedyPlanner) replaceRetiredReplicas(r *retirement) Plan {
 		cmd = rp.asAdminRequest(cmd)
 	}
 
-	// A partition that will have fewer replicas needs no new one, so only the others copy data.
 	description := text.Pluralf(len(r.deadBrokers), "reassign its replicas", "reassign their replicas")
-	if len(r.toReassign) > len(r.fewerReplicas) {
+	if r.copiesData {
 		description += ", which copies data"
 	}
 	return planOf(action{kind: RetireBroker, verb: finding.ActionRun, description: description, command: cmd})

@@ -14,10 +14,8 @@ import (
 
 // This warning replaces the generated ones, so it must also name the losses from unclean elections.
 func TestRetirementWarningNamesEveryLoss(t *testing.T) {
-	const (
-		retired     = 9
-		brokersLeft = 3
-	)
+	const retired = 9
+	brokersLeft := []int32{1, 2, 3}
 	hadLeader := &model.LeaderIsrAndControllerEpoch{}
 	partition := func(leadership *model.LeaderIsrAndControllerEpoch, replicas ...int32) *model.Partition {
 		return &model.Partition{Assignment: &model.ReplicaAssignment{Replicas: replicas}, Leadership: leadership}
