@@ -180,7 +180,7 @@ func checkSurvivesOutages(c *recordedCluster) {
 	dashboard.Keys("2")
 	dashboard.Await(clitest.Timeout, "the topics", clitest.ContainsAll("orders"))
 	dashboard.Keys("Enter", "Enter", "/", "/0/state", "Enter")
-	dashboard.Await(clitest.Timeout, "the topic's znodes", clitest.ContainsAll("/brokers/topics/", "cZxid"))
+	dashboard.Await(clitest.Timeout, "the topic's znodes", clitest.ContainsAll("/partitions/0/state", "cZxid"))
 
 	checkSurvivesHang(c, observer, dashboard)
 	checkSurvivesRestart(c, observer, dashboard)
