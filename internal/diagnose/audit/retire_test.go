@@ -56,6 +56,16 @@ func TestDeadBrokerCanBeRetired(t *testing.T) {
 			dontWant: []string{"copies data"},
 		},
 		{
+			name: "nothing is copied to a broker that a reassignment was about to remove",
+			change: func(c *cluster) {
+				c.putTopicJSON("t", `"partitions":{"0":[1,2,8,9,3]},"adding_replicas":{"0":[8]},"removing_replicas":{"0":[3]}`)
+				c.setState("t-0", leader(1), isr(1, 2, 3))
+			},
+			command:  "why broker 9",
+			want:     []string{"--replace-broker 8,9"},
+			dontWant: []string{"copies data"},
+		},
+		{
 			name:    "data is copied although there will be fewer replicas",
 			change:  withTopic("t", replicas(9, 8, 7, 1), noLeader, isr(9)),
 			command: "why broker 9",

@@ -122,7 +122,13 @@ func TestSurplusReplicaOfALostBrokerIsNotReplaced(t *testing.T) {
 	texttest.CheckInOrder(t, text, "gone for good", "--topic t --partition 0 --replicas 1,2")
 	wantAbsent(t, text, "--replace-broker")
 
-	// Otherwise it is replaced as usual.
+	// Dropping it copies nothing, and neither does shrinking another partition.
+	withTopic("u", replicas(1, 2, 3, 9), leader(1), isr(1, 2, 3))(c)
+	text = whyText(t, c.Snapshot, "broker 9")
+	texttest.CheckInOrder(t, text, "--replicas 1,2", "--replace-broker 9")
+	wantAbsent(t, text, "copies data")
+
+	// If the other two aren't both in sync, it is replaced as usual.
 	c.setState("t-0", leader(1), isr(1))
-	texttest.CheckInOrder(t, whyText(t, c.Snapshot, "broker 9"), "gone for good", "--replace-broker 9")
+	texttest.CheckInOrder(t, whyText(t, c.Snapshot, "broker 9"), "gone for good", "copies data", "--replace-broker 9")
 }

@@ -26,7 +26,7 @@ type retirement struct {
 	emptied       []model.TopicPartition // those in toEdit that will lose all their records
 	truncated     []model.TopicPartition // those in toReassign that will lose their newest records
 	fewerReplicas []model.TopicPartition // those that have more replicas than there are brokers left
-	copiesData    bool                   // one in toReassign will get a new replica
+	replaceable   []model.TopicPartition // those in toReassign whose data can be copied to another broker
 }
 
 // retirementOf groups the partitions that have a replica on any of the given brokers.
@@ -75,9 +75,9 @@ func (r *retirement) add(tp model.TopicPartition, p *model.Partition, needsUncle
 	}
 
 	r.toReassign = append(r.toReassign, tp)
-	hasReplacement := slices.ContainsFunc(brokersLeft, func(id int32) bool { return !slices.Contains(target, id) })
-	if hasReplacement && overlap(target, r.deadBrokers) {
-		r.copiesData = true
+	withoutReplica := model.Without(brokersLeft, p.Assignment.Replicas)
+	if len(withoutReplica) > 0 && overlap(target, r.deadBrokers) {
+		r.replaceable = append(r.replaceable, tp)
 	}
 	if needsUnclean {
 		r.truncated = append(r.truncated, tp)

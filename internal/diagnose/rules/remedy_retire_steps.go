@@ -126,8 +126,12 @@ func (rp *remedyPlanner) replaceRetiredReplicas(r *retirement) Plan {
 		cmd = rp.asAdminRequest(cmd)
 	}
 
+	// An earlier step drops surplus replicas, which need no replacement.
+	withSurplus := rp.partitionsWithSurplusReplicas(r.deadBrokers, r.replaceable)
+	copiesData := len(withSurplus) < len(r.replaceable)
+
 	description := text.Pluralf(len(r.deadBrokers), "reassign its replicas", "reassign their replicas")
-	if r.copiesData {
+	if copiesData {
 		description += ", which copies data"
 	}
 	return planOf(action{kind: RetireBroker, verb: finding.ActionRun, description: description, command: cmd})
