@@ -78,7 +78,7 @@ func (a *analysis) deletionState(topic string, movingTopics map[string]bool) wor
 	if len(suspects) == 0 {
 		suspects = w.Awaited
 	}
-	down := a.downAmong(slices.Concat(suspects, a.hostsOf(topic)))
+	down := a.downAmong(slices.Concat(w.Blocking, w.Awaited, a.hostsOf(topic)))
 
 	// Without a known obstacle, a deletion needs action only once it has taken too long.
 	statusByAge := unfinished

@@ -97,6 +97,12 @@ func TestUnfinishedDeletions(t *testing.T) {
 			want: []string{"To act on:", "a is waiting for broker 2 (", "start broker 2"},
 		},
 		{
+			name: "the log blames one of two brokers, and then the other goes down",
+			log: logOf(liveBrokers("1,2,3"), deletionRequested, deletingOn1And2, deletionHalted, replicaOn2IsDead,
+				liveBrokers("2,3")),
+			want: []string{"To act on:", "a is waiting for broker 1 (", "start broker 1"},
+		},
+		{
 			name: "inherited from an earlier controller",
 			log:  logOf(electedIn(2), topicsToDelete+"a", topicsIneligible+"a,b"),
 			want: []string{"To act on:", "of a is blocked (since 14:00:01 or earlier"},
