@@ -61,9 +61,9 @@ func (c *Conn) readACL(ctx context.Context, path string) ([]zk.ACL, error) {
 // tryReadACL sends one getACL request, subject to the rate limit, and waits for the result.
 func (c *Conn) tryReadACL(ctx context.Context, path string) ([]zk.ACL, error) {
 	sleep(ctx, c.readLimiter.reserve(1))
-	l := c.session().awaitLink(ctx)
-	if l == nil {
-		return nil, fmt.Errorf("ZooKeeper %s: cannot read who may change %s: there is no connection", c.address, path)
+	l, err := c.awaitLinkOrGiveUp(ctx)
+	if err != nil {
+		return nil, fmt.Errorf("ZooKeeper %s: cannot read who may change %s: %w", c.address, path, err)
 	}
 
 	type result struct {
@@ -120,12 +120,16 @@ func (c *Conn) Identities(ctx context.Context, paths ...string) ([]string, error
 
 // WhoAmI returns the identities that the server associates with the connection, as scheme:id
 // strings. It returns nil if the server doesn't report them, which is always the case before
-// ZooKeeper 3.7.
-func (c *Conn) WhoAmI(ctx context.Context) []string {
+// ZooKeeper 3.7. It fails if the server can't be asked.
+func (c *Conn) WhoAmI(ctx context.Context) ([]string, error) {
+	l, err := c.awaitLinkOrGiveUp(ctx)
+	if err != nil {
+		return nil, fmt.Errorf("ZooKeeper %s: cannot ask for kstate's identity: %w", c.address, err)
+	}
+
 	// A server that is too old for multiRead would close the connection on this request.
-	l := c.session().awaitLink(ctx)
-	if l == nil || !l.multiRead {
-		return nil
+	if !l.multiRead {
+		return nil, nil
 	}
 
 	results := make(chan []string, 1)
@@ -134,9 +138,9 @@ func (c *Conn) WhoAmI(ctx context.Context) []string {
 
 	select {
 	case identities := <-results:
-		return identities
+		return identities, nil
 	case <-ctx.Done():
-		return nil
+		return nil, ctx.Err()
 	}
 }
 

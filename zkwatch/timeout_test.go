@@ -1,8 +1,13 @@
 package zkwatch
 
 import (
+	"context"
+	"errors"
+	"net"
 	"strings"
+	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"kstate/internal/zk/server"
@@ -75,6 +80,46 @@ func TestObserverReadsFailIfServerIsUnresponsive(t *testing.T) {
 				}
 			})
 			wantError(t, "Mirror", mirror.Err(), wantReason)
+		})
+	}
+}
+
+// The connection can also break between two requests, and never come back.
+func TestObserverReadsFailIfServerIsUnreachable(t *testing.T) {
+	reads := map[string]func(context.Context, *Conn) error{
+		"Sync": func(ctx context.Context, conn *Conn) error { return conn.Sync(ctx) },
+		"ReadTree": func(ctx context.Context, conn *Conn) error {
+			_, err := conn.ReadTree(ctx, nil, nil)
+			return err
+		},
+		"Grants": func(ctx context.Context, conn *Conn) error {
+			_, err := conn.Grants(ctx, "/")
+			return err
+		},
+		"WhoAmI": func(ctx context.Context, conn *Conn) error {
+			_, err := conn.WhoAmI(ctx)
+			return err
+		},
+	}
+	for name, read := range reads {
+		runSimulated(t, name, func(t *testing.T) {
+			srv := newTestServer(t)
+			var isGone atomic.Bool
+			dial := func(ctx context.Context, network, address string) (net.Conn, error) {
+				if isGone.Load() {
+					return nil, errors.New("connection refused")
+				}
+				return srv.dialContext(ctx, network, address)
+			}
+			conn := srv.connect(Options{Dialer: dial, SessionTimeout: time.Second})
+
+			isGone.Store(true)
+			srv.Cut(conn.State().SessionID)
+			synctest.Wait()
+
+			var err error
+			mustFinish(t, name, func() { err = read(t.Context(), conn) })
+			wantError(t, name, err, "no usable answer within 1s", "connection refused")
 		})
 	}
 }

@@ -134,7 +134,10 @@ func (zr *znodeReader) refuseOtherIdentity(ctx context.Context) error {
 		return nil
 	}
 
-	own := zr.conn.WhoAmI(ctx)
+	own, err := zr.conn.WhoAmI(ctx)
+	if err != nil {
+		return source.Unknown(err)
+	}
 	if own == nil || slices.ContainsFunc(own, func(id string) bool { return slices.Contains(brokers, id) }) {
 		return nil
 	}

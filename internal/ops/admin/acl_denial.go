@@ -20,7 +20,8 @@ func LacksWritePermission(ctx context.Context, conn *zkwatch.Conn, path string) 
 	if !isProtectedACL(grants) {
 		return false
 	}
-	s := Settings{IsAuthenticated: conn.Identity() != "", Identities: conn.WhoAmI(ctx)}
+	identities, _ := conn.WhoAmI(ctx) // without them, explainDenial can't tell
+	s := Settings{IsAuthenticated: conn.Identity() != "", Identities: identities}
 	return s.explainDenial(grants, "write") != ""
 }
 

@@ -85,7 +85,10 @@ func (a *Administrator) Connect(opt zkwatch.Options, settings Settings, dryRun b
 
 	settings.IsAuthenticated = a.Conn.Identity() != ""
 	if settings.IsAuthenticated {
-		settings.Identities = a.Conn.WhoAmI(a.Ctx)
+		if settings.Identities, err = a.Conn.WhoAmI(a.Ctx); err != nil {
+			a.Conn.Close()
+			return source.Unknown(err)
+		}
 	}
 	a.Planner = &Planner{
 		Znodes:      a.Conn,
