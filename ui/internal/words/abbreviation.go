@@ -260,7 +260,10 @@ func withTag(name string, w int, shown []string) string {
 	}
 	tag = "#" + tag[:min(tagLen, len(tag))]
 
-	endWidth := max(0, w-len(tag)-1)
+	endWidth := w - len(tag) - canvas.Width(canvas.Ellipsis)
+	if endWidth < 0 {
+		return tag
+	}
 	return canvas.Ellipsis + canvas.CutLeft(name, canvas.Width(name)-endWidth) + tag
 }
 

@@ -2,6 +2,7 @@ package words
 
 import (
 	"math/rand/v2"
+	"strconv"
 	"testing"
 
 	"kstate/internal/testkit/rounds"
@@ -43,6 +44,24 @@ func TestNamesKeepTheWordsThatIdentifyThem(t *testing.T) {
 				t.Errorf("got %q, want %q", got, tt.want)
 			}
 		})
+	}
+}
+
+// A tag grows if another name's begins alike.
+func TestLongTagTakesThePlaceOfTheEllipsis(t *testing.T) {
+	const width = 6
+	nameByTag := map[string]string{}
+	var name, rival string
+	for i := 0; rival == ""; i++ {
+		name = "orders-" + strconv.Itoa(i)
+		tagStart := hashOf(name)[:width-2]
+		rival = nameByTag[tagStart]
+		nameByTag[tagStart] = name
+	}
+
+	got := withTag(name, width, []string{rival})
+	if want := "#" + hashOf(name)[:width-1]; got != want {
+		t.Errorf("got %q for %s beside %s, want %q", got, name, rival, want)
 	}
 }
 
