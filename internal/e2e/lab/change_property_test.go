@@ -3,6 +3,7 @@ package lab_test
 import (
 	"encoding/json"
 	"fmt"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -135,7 +136,7 @@ func simulateCommand(t *testing.T, before *state.Snapshot, command changeCommand
 	if command.request != nil && result.Written {
 		simulated.Ask(command.request(state.ClusterOf(before).View()))
 	} else {
-		err = simulated.Write(plannedOps(result.Plan))
+		err = simulated.Write(plannedOps(t, result))
 	}
 	if err != nil {
 		t.Fatalf("simulating %s: %v", command.line, err)
@@ -144,10 +145,10 @@ func simulateCommand(t *testing.T, before *state.Snapshot, command changeCommand
 }
 
 // plannedOps returns the ZooKeeper operations with which a plan changes znodes.
-func plannedOps(plan *clitest.PlanOutput) []model.Op {
+func plannedOps(t *testing.T, result clitest.ChangeOutput) []model.Op {
 	kinds := map[string]model.OpKind{"create": model.OpCreate, "set": model.OpSet, "delete": model.OpDelete}
 	var ops []model.Op
-	for _, write := range plan.Writes {
+	for _, write := range result.Plan.Writes {
 		kind, ok := kinds[write.Op]
 		if !ok {
 			continue
@@ -156,9 +157,26 @@ func plannedOps(plan *clitest.PlanOutput) []model.Op {
 		if write.New != nil {
 			op.Data = []byte(*write.New)
 		}
+		if op.Kind == model.OpCreate && op.Path == znode.PreferredReplicaElectionPath {
+			op.Data = requestForAllBatches(t, result)
+		}
 		ops = append(ops, op)
 	}
 	return ops
+}
+
+// requestForAllBatches returns one election request for all planned partitions. The plan's own write
+// covers only the first batch, which tries each new leader on one partition.
+func requestForAllBatches(t *testing.T, result clitest.ChangeOutput) []byte {
+	var partitions []model.TopicPartition
+	for _, name := range slices.Sorted(maps.Keys(result.Partitions)) {
+		tp, err := model.ParseTopicPartition(name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		partitions = append(partitions, tp)
+	}
+	return znode.EncodePreferredReplicaElection(partitions)
 }
 
 // describeCluster formats the controller, the pending admin requests and each partition's state.
