@@ -2,12 +2,7 @@
 
 package terminal_test
 
-import (
-	"strings"
-	"testing"
-
-	"kstate/internal/testkit/clitest"
-)
+import "testing"
 
 // The first screen of kstate lab offers to step through the deletion of the topic orders. After Enter and s,
 // the right arrow alone must take its 3 partitions and 9 replicas through every state, as counted in the
@@ -17,65 +12,29 @@ func TestLabStepsThroughDeletion(t *testing.T) {
 	pane, addr := openLab(t, smallTerminal, "--no-motion") // so that the graphs show each step's counts at once
 	waitForText(pane, "► Step through a deletion")
 	press(pane, "Enter").waitFor("s step  y delete")
-	press(pane, "s").waitFor("[4 Step]", "0 of 9", "Next ═  Take 3 partitions", "PAUSED")
+	press(pane, "s").waitFor("[4 Step]", "0 of 9")
 
-	peaks := stateCounts{} // the highest count that each state had at a pause
-	screen := waitForCompleteScreen(pane, "the first pause", func(screen string) bool { return stepsOn(screen) != "" })
-	for !isDeletionOver(screen) {
-		for state, count := range clitest.GraphCounts(screen) {
-			peaks[state] = max(peaks[state], count)
-		}
+	// Each pause is awaited by name, because the screen also changes while the controller stays at one.
+	pauses := []struct {
+		nextStep string
+		counts   stateCounts
+	}{
+		{"Take 3 partitions offline", stateCounts{"OnlinePartition": 3, "OnlineReplica": 9}},
+		{"Remove 3 partitions", stateCounts{"OfflinePartition": 3, "OnlineReplica": 9}},
+		{"Take 9 replicas", stateCounts{"NonExistentPartition": 3, "OnlineReplica": 9}},
+		{"Ask brokers 1, 2 and 3 to delete", stateCounts{"OfflineReplica": 9}},
+		{"Record that broker", stateCounts{"ReplicaDeletionStarted": 9}},
+		{"Record that broker", stateCounts{"ReplicaDeletionStarted": 6, "ReplicaDeletionSuccessful": 3}},
+		{"Record that broker", stateCounts{"ReplicaDeletionStarted": 3, "ReplicaDeletionSuccessful": 6}},
+		{"Remove 9 replicas from memory", stateCounts{"ReplicaDeletionSuccessful": 9}},
+		{"Remove znodes for orders", stateCounts{"ReplicaDeletionSuccessful": 0, "ReplicaDeletionIneligible": 0}},
+	}
+	for _, pause := range pauses {
+		waitForCounts(pane, pause.counts, "Next ═  "+pause.nextStep, "PAUSED")
 		pane.Keys("Right")
-		screen = waitForNextPauseOrEnd(pane, stepsOn(screen))
 	}
+	waitForText(pane, "orders was deleted")
 
-	wantPeaks := stateCounts{
-		"NonExistentPartition":      3,
-		"OfflineReplica":            9,
-		"ReplicaDeletionStarted":    9,
-		"ReplicaDeletionSuccessful": 9,
-		"ReplicaDeletionIneligible": 0,
-	}
-	for state, want := range wantPeaks {
-		if got := peaks[state]; got != want {
-			t.Errorf("the highest count of %s was %d, want %d", state, got, want)
-		}
-	}
 	pane.Keys(homeView)
 	waitForGraphsToMatch(pane, addr, "delete orders", ordersDeleted)
-}
-
-func isDeletionOver(screen string) bool { return strings.Contains(screen, "orders was deleted") }
-
-// stepsOn returns the descriptions of the last step and the next one, from a screen such as:
-//
-//	Last ━  (the last step)
-//	Next ═  Take 3 partitions ...
-//	Then    (the steps after that)
-func stepsOn(screen string) string {
-	_, fromLast, _ := strings.Cut(screen, "Last ━")
-	lastAndNext, _, _ := strings.Cut(fromLast, "Then")
-	return lastAndNext
-}
-
-// waitForNextPauseOrEnd waits until the controller has moved on from previousSteps and is paused before
-// another step, or until the deletion is over. It returns the screen.
-func waitForNextPauseOrEnd(pane *clitest.Pane, previousSteps string) string {
-	pane.T.Helper()
-	return waitForCompleteScreen(pane, "the next pause or the end of the deletion", func(screen string) bool {
-		steps := stepsOn(screen)
-		pausedBeforeStep := strings.Contains(screen, "PAUSED") && !strings.Contains(steps, "idle")
-		return isDeletionOver(screen) || (pausedBeforeStep && steps != previousSteps)
-	})
-}
-
-// waitForCompleteScreen returns the first screen that meets a condition, and on which kstate has finished
-// calculating the steps to come.
-func waitForCompleteScreen(pane *clitest.Pane, what string, condition func(screen string) bool) (screen string) {
-	pane.T.Helper()
-	waitForScreen(pane, what, func(current string) bool {
-		screen = current
-		return !clitest.AwaitsForecast(screen) && condition(screen)
-	})
-	return screen
 }
