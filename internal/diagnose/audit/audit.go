@@ -23,6 +23,8 @@ type Audit struct {
 
 	maxPartitions int            // limits the size of a simulation; see whatif.PartFor
 	tries         *progress.Task // counts the simulations; nil unless CountTries was called
+
+	isObsolete func(finding.Kind) bool // may be nil; see Monitor.SkipRemedies
 }
 
 // maxSimulatedPartitions is the default for Audit.maxPartitions.
