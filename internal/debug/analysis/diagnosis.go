@@ -1,6 +1,7 @@
 package analysis
 
 import (
+	"sync/atomic"
 	"time"
 
 	"kstate/internal/cluster/state"
@@ -21,6 +22,9 @@ type diagnosis struct {
 
 	findingsTrial     trial
 	remediesPostponed postponement // active while the findings wait for their trial to start
+
+	// newestKinds holds the kinds of the newest findings. A running findingsTrial reads it.
+	newestKinds atomic.Pointer[map[finding.Kind]bool]
 
 	explanationTrial trial
 	explained        explanationState
@@ -55,6 +59,7 @@ func (d *diagnosis) update(j *job) {
 	findings := d.check(j.frame, &s)
 	if findings != nil {
 		d.explained.outdated = true
+		d.newestKinds.Store(new(d.monitor.UntriedKinds()))
 	}
 	if findings != nil || d.remediesPostponed.active {
 		d.updateFindings(j, &s, findings)
@@ -93,7 +98,13 @@ func (d *diagnosis) updateFindings(j *job, s *Snapshot, findings *finding.Attent
 // tryRemedies starts to simulate the remedies for the current findings, and publishes both together
 // when that is done. It reports whether that happened in time (see trial.start).
 func (d *diagnosis) tryRemedies(j *job) (inTime bool) {
+	// The next trial has to wait for this one, so skip the problems that have passed in the meantime.
 	fork := d.monitor.Fork()
+	fork.SkipRemedies(func(kind finding.Kind) bool {
+		isPresent := (*d.newestKinds.Load())[kind]
+		return !isPresent || d.worker.isSuperseded(j)
+	})
+
 	simulate := func() { fork.Try() }
 	useResult := func() {
 		if d.generation == j.generation {

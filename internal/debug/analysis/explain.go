@@ -88,6 +88,13 @@ func (d *diagnosis) tryExplanation(j *job, s *Snapshot) (inTime bool) {
 	d.explained = explanationState{historyEnd: f.History.End(), nowMillis: f.Now}
 	fork := Auditor{monitor: *d.monitor.Fork()}
 
+	// The next subject's trial has to wait for this one, so give up once the operator has moved on.
+	abandoned := false
+	fork.monitor.SkipRemedies(func(finding.Kind) bool {
+		abandoned = abandoned || !d.worker.wantsExplanation(j)
+		return abandoned
+	})
+
 	var explanation *finding.Explanation
 	var restsUntil time.Time
 	simulate := func() {
@@ -95,10 +102,19 @@ func (d *diagnosis) tryExplanation(j *job, s *Snapshot) (inTime bool) {
 		restsUntil = time.Now().Add(max(minExplainRest, explainRestFactor*time.Since(began)))
 	}
 	useResult := func() {
-		d.publishExplanation(j, explanation)
-		d.explained.restsUntil = restsUntil
+		if !abandoned {
+			d.publishExplanation(j, explanation)
+			d.explained.restsUntil = restsUntil
+		}
 	}
 	return d.explanationTrial.start(f, simulate, useResult)
+}
+
+// wantsExplanation reports whether the newest job still asks for j's explanation.
+func (w *Worker) wantsExplanation(j *job) bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.job.generation == j.generation && w.job.Explain == j.Explain
 }
 
 // publishExplanation stores e in the Worker's answers, unless the operator has since selected

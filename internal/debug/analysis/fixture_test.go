@@ -49,10 +49,8 @@ func newWorkerFixture(t *testing.T, mode frame.Mode) *workerFixture {
 
 func newFixtureWithoutWorker(mode frame.Mode) *workerFixture {
 	w := &workerFixture{mode: mode, tree: znodes.New(), cluster: state.NewCluster(state.DefaultConfig())}
-	for _, id := range []string{"1", "2"} {
-		w.setZnode("/brokers/ids/"+id, `{"version":4,"jmx_port":-1,"endpoints":["PLAINTEXT://b`+id+`:9092"],`+
-			`"listener_security_protocol_map":{"PLAINTEXT":"PLAINTEXT"}}`)
-	}
+	w.startBroker("1")
+	w.startBroker("2")
 	w.setZnode("/controller", `{"version":1,"brokerid":1,"timestamp":"1"}`)
 	w.setZnode("/controller_epoch", "1")
 	w.setZnode("/brokers/topics/t", `{"version":1,"partitions":{"0":[1,2]}}`)
@@ -111,6 +109,11 @@ func (w *workerFixture) setZnode(path, data string) {
 		node.Stat.EphemeralOwner = 7 // any session
 	}
 	w.applyZnode(node)
+}
+
+func (w *workerFixture) startBroker(id string) {
+	w.setZnode("/brokers/ids/"+id, `{"version":4,"jmx_port":-1,"endpoints":["PLAINTEXT://b`+id+`:9092"],`+
+		`"listener_security_protocol_map":{"PLAINTEXT":"PLAINTEXT"}}`)
 }
 
 func (w *workerFixture) killBroker2() {
