@@ -30,12 +30,12 @@ import (
 const releasesDir = "testdata/releases/"
 
 const (
-	storedReleases = 15
+	storedReleases = 16
 	storedTopics   = 3
 
 	// One release has neither a bundle nor breakpoints.
-	storedBundles         = 14
-	storedBreakpointFiles = 14
+	storedBundles         = 15
+	storedBreakpointFiles = 15
 )
 
 // forEachStoredFile runs a subtest for each release's files that match pattern. There must be

@@ -20,7 +20,7 @@ import (
 // each journal as plain JSON lines, so that they don't rely on kstate's own reader.
 
 func TestStoredJournals(t *testing.T) {
-	forEachStoredFile(t, "*.journal", 45, func(t *testing.T, path string) {
+	forEachStoredFile(t, "*.journal", 48, func(t *testing.T, path string) {
 		runKstate(t, "replay", path).wantExit(exitOK).wantInStdout("move replica")
 		loaded := clitest.LoadHistory(t, path)
 		steps := recordedSteps(t, path)
@@ -43,7 +43,7 @@ func TestStoredJournals(t *testing.T) {
 }
 
 func TestStoredLabJournalsEndInRecordedState(t *testing.T) {
-	forEachStoredFile(t, "lab.journal", 15, func(t *testing.T, path string) {
+	forEachStoredFile(t, "lab.journal", 16, func(t *testing.T, path string) {
 		loaded := clitest.LoadHistory(t, path)
 		end, _ := loaded.Frame.History.Moment(loaded.LastKnownIndex)
 		checkPartitionZnodes(t, end.Znodes, filepath.Dir(path))
@@ -65,7 +65,7 @@ func TestStoredLabJournalsEndInRecordedState(t *testing.T) {
 }
 
 func TestStoredScenarioJournalsEndInStuckDeletion(t *testing.T) {
-	forEachStoredFile(t, "scenario.journal", 15, func(t *testing.T, path string) {
+	forEachStoredFile(t, "scenario.journal", 16, func(t *testing.T, path string) {
 		loaded := clitest.LoadHistory(t, path)
 		end, _ := loaded.Frame.History.Moment(loaded.LastKnownIndex)
 		if got := end.View.IneligibleReason("orders"); got != model.OfflineReplicas {

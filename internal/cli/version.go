@@ -10,7 +10,7 @@ import (
 
 // release is the version of this source, or of the next release if it is between two.
 // packaging/dist.sh reads this line.
-const release = "0.17.0"
+const release = "0.18.0"
 
 // commit is the commit that packaging/dist.sh passes to Main. It is empty in other builds, which
 // rely on the go command's record instead.
