@@ -26,25 +26,29 @@ const (
 
 const (
 	controllerStartTimeout = 3 * time.Minute
+	firstControllerID      = 3001
 	controllerHeap         = "250m"
 )
 
-// A Quorum is the three KRaft controllers, 3001 to 3003, to which a Cluster is migrated.
+// A Quorum is the KRaft controllers, with IDs from 3001, to which a Cluster is migrated.
 type Quorum struct {
 	// Changes to these fields take effect when a controller is next started.
 	Conf map[string]string // overrides the default controller configs
 	Jars *Jars
+
+	// ReleaseVersion is passed to each format as --release-version, unless it is empty.
+	ReleaseVersion string
 
 	cluster *Cluster
 	ports   map[int32]int
 	procs   map[int32]*process // each controller's most recently started process
 }
 
-// NewQuorum formats the controllers, starts them with migration enabled, and waits until they have
+// NewQuorum formats three controllers, starts them with migration enabled, and waits until they have
 // created /migration.
 func (c *Cluster) NewQuorum() *Quorum {
 	c.t.Helper()
-	q := c.PlanQuorum()
+	q := c.PlanQuorum(3)
 	q.Format()
 	q.Start(true, q.IDs()...)
 
@@ -60,10 +64,10 @@ func (c *Cluster) NewQuorum() *Quorum {
 }
 
 // PlanQuorum chooses the controllers' addresses, but neither formats nor starts them.
-func (c *Cluster) PlanQuorum() *Quorum {
+func (c *Cluster) PlanQuorum(size int32) *Quorum {
 	q := &Quorum{Jars: c.jars, cluster: c, ports: map[int32]int{}, procs: map[int32]*process{}}
-	for id := int32(3001); id <= 3003; id++ {
-		q.ports[id] = FreePort(c.t)
+	for i := range size {
+		q.ports[firstControllerID+i] = FreePort(c.t)
 	}
 	c.quorum = q
 	return q
@@ -88,14 +92,18 @@ func (q *Quorum) Format() {
 func (q *Quorum) FormatAs(clusterID string) {
 	c := q.cluster
 	c.t.Helper()
+	q.DeleteLogs()
+
+	var options []string
+	if q.ReleaseVersion != "" {
+		options = []string{"--release-version", q.ReleaseVersion}
+	}
+
 	var wg sync.WaitGroup
 	errs := make([]error, len(q.ports))
 	for i, id := range q.IDs() {
-		if err := os.RemoveAll(q.logDir(id)); err != nil {
-			c.t.Fatal(err)
-		}
 		configFile := q.File(id)
-		wg.Go(func() { errs[i] = c.jars.formatStorage(c.t, clusterID, configFile) })
+		wg.Go(func() { errs[i] = c.jars.formatStorage(c.t, clusterID, configFile, options...) })
 	}
 	wg.Wait()
 
@@ -104,11 +112,25 @@ func (q *Quorum) FormatAs(clusterID string) {
 	}
 }
 
+// DeleteLogs deletes the log directories of all controllers.
+func (q *Quorum) DeleteLogs() {
+	q.cluster.t.Helper()
+	for _, id := range q.IDs() {
+		if q.IsRunning(id) {
+			q.cluster.t.Fatalf("delete the log of controller %d: it is running", id)
+		}
+		if err := os.RemoveAll(q.logDir(id)); err != nil {
+			q.cluster.t.Fatal(err)
+		}
+	}
+}
+
 // formatStorage runs kafka-storage.sh format.
-func (j *Jars) formatStorage(t testing.TB, clusterID, configFile string) error {
+func (j *Jars) formatStorage(t testing.TB, clusterID, configFile string, options ...string) error {
 	t.Helper()
 	// The ID is attached with "=", because it may begin with a minus sign.
-	_, err := j.Tool(t, "", "kafka.tools.StorageTool", "format", "--cluster-id="+clusterID, "--config", configFile)
+	args := append([]string{"format", "--cluster-id=" + clusterID, "--config", configFile}, options...)
+	_, err := j.Tool(t, "", "kafka.tools.StorageTool", args...)
 	return err
 }
 
@@ -196,6 +218,16 @@ func (q *Quorum) Kill(ids ...int32) {
 	}
 }
 
+// Stop shuts down those of the given controllers that are running (SIGTERM), one after the other.
+func (q *Quorum) Stop(ids ...int32) {
+	q.cluster.t.Helper()
+	for _, id := range ids {
+		if q.IsRunning(id) {
+			q.procs[id].stop(q.cluster.t, sigTerm)
+		}
+	}
+}
+
 // Finalized reports whether a controller has logged that it finalized the migration.
 func (q *Quorum) Finalized() bool {
 	for _, proc := range q.procs {
@@ -213,6 +245,9 @@ func (c *Cluster) Restart(id int32, mode Mode) {
 	c.modes[id] = mode
 	c.StartBroker(id)
 }
+
+// SetMode chooses the mode in which a broker starts from now on.
+func (c *Cluster) SetMode(id int32, mode Mode) { c.modes[id] = mode }
 
 // FileFor writes the properties file that a broker would have in the given mode, and returns its path.
 func (c *Cluster) FileFor(id int32, mode Mode) string {

@@ -62,15 +62,24 @@ type migration struct {
 }
 
 func startMigration(t *testing.T) *migration {
+	m := planMigration(t)
+	m.startBrokers(realkafka.ZooKeeperMode)
+	m.openDashboard(asBroker)
+	return m
+}
+
+// planMigration starts only ZooKeeper.
+func planMigration(t *testing.T) *migration {
 	cluster := realkafka.StartCluster(t, realkafka.Require(t, "3.9.2"), realkafka.Options{
-		Login: true,
+		Login:       true,
+		NoAutoStart: true,
 		BrokerConf: map[string]string{
 			"min.insync.replicas":          "2",
 			"replica.lag.time.max.ms":      "15000",
 			"zookeeper.session.timeout.ms": "18000",
 		},
 	})
-	m := &migration{
+	return &migration{
 		t:       t,
 		cluster: cluster,
 		commandConfigs: map[realkafka.User]string{
@@ -78,9 +87,15 @@ func startMigration(t *testing.T) *migration {
 			asBroker:   cluster.CommandConfig(asBroker),
 		},
 	}
-	m.openDashboard(asBroker)
-	m.producer = startSteadyProducer(t, cluster)
-	return m
+}
+
+// startBrokers starts the brokers and the producer.
+func (m *migration) startBrokers(mode realkafka.Mode) {
+	for _, id := range m.cluster.IDs() {
+		m.cluster.SetMode(id, mode)
+	}
+	m.cluster.StartAll()
+	m.producer = startSteadyProducer(m.t, m.cluster)
 }
 
 func (m *migration) openDashboard(user realkafka.User) {
@@ -230,8 +245,13 @@ func (m *migration) rollBrokers(mode realkafka.Mode, ids ...int32) {
 		m.waitForApproval(mayStopCommand(id), "")
 		m.cluster.Restart(id, mode)
 		m.cluster.AwaitListening(id)
-		m.waitForKstate(asOperator, "topics describe orders", clitest.ExitOK, `(?s)(Isr: \d,\d,\d.*){3}`)
+		m.waitForFullISRs()
 	}
+}
+
+func (m *migration) waitForFullISRs() {
+	m.t.Helper()
+	m.waitForKstate(asOperator, "topics describe orders", clitest.ExitOK, `(?s)(Isr: \d,\d,\d.*){3}`)
 }
 
 // enterDualWrite starts the KRaft controllers, and restarts each broker with the migration flag.
@@ -245,11 +265,12 @@ func (m *migration) enterDualWrite() {
 	m.waitForDashboard(migrate.DualWrite, migrate.HybridMode)
 }
 
-// checkRecordsAndLogs ends a test. It checks that every partition accepts writes, and that no
-// acknowledged record was lost. The brokers' logs may show only problems that come from the test's
+// checkRecordsAndLogs ends a test. It checks that every partition accepts writes, that none has failed, and
+// that no acknowledged record was lost. The brokers' logs may show only problems that come from the test's
 // stops and restarts, or that contain one of the expected texts.
 func (m *migration) checkRecordsAndLogs(expectedProblems ...string) {
 	m.t.Helper()
+	m.producer.checkNoWriteFailed()
 	acknowledged := m.producer.finish()
 
 	expectedProblems = append(expectedProblems, "started again and again")

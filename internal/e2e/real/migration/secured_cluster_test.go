@@ -81,7 +81,7 @@ func startSecuredMigration(t *testing.T) *securedMigration {
 		ClientTLS:  m.newClientTLS("ops"),
 		BrokerConf: brokerConf,
 	})
-	m.quorum = m.cluster.PlanQuorum()
+	m.quorum = m.cluster.PlanQuorum(3)
 	m.configureControllers(nil)
 
 	// The operator is a super user, so the same login works for brokers and controllers.
