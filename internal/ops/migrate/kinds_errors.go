@@ -13,7 +13,13 @@ import "slices"
 // The stage says when the fault strikes. The KRaft controllers take over /controller, copy the topics
 // and then the rest of the metadata, and write both back to ZooKeeper. Then the brokers are restarted.
 //
+// A fix says what a setting or a znode must be. It never says which server to stop, start or format: that
+// depends on the phase, and is up to the planner.
+//
 // The "migration flag" is zookeeper.metadata.migration.enable.
+
+// askPlanner ends a fix that takes a step on a server.
+const askPlanner = " For the steps, run kstate migrate status with --bootstrap-server."
 
 // errorKinds lists the errors in the order in which they are reported.
 var errorKinds = slices.Concat(
@@ -65,7 +71,7 @@ var topicLossErrorKinds = []rule{
 		subject:    aboutPath,
 		textForOne: "%s was left behind by an earlier migration",
 		effect:     "The new controllers will assume that a migration is in progress. They will copy nothing, then delete every topic they don't know about, which is all of them.",
-		fix:        "Stop all KRaft controllers, then remove it: kstate migrate back --clean.",
+		fix:        "It must be gone before any KRaft controller runs. kstate migrate back --clean removes it.",
 	},
 	{
 		kind:        "duplicate-topic-id",
@@ -98,7 +104,7 @@ var clusterZnodeErrorKinds = []rule{
 		subject:    aboutPath,
 		textForOne: "%s is not what Kafka 3.9 writes",
 		effect:     "The new controllers repeatedly fail to read it.",
-		fix:        "Delete it while no KRaft controller is running.",
+		fix:        "It must be gone before any KRaft controller runs. kstate migrate back --clean removes it.",
 	},
 	{
 		kind:       "kraft-controller-epoch-too-high",
@@ -147,7 +153,7 @@ var registrationErrorKinds = []rule{
 		subject:    aboutPath,
 		textForOne: "No broker is up",
 		effect:     "The new controllers will wait until a broker starts.",
-		fix:        "Start the brokers.",
+		fix:        "Every broker must be up." + askPlanner,
 	},
 	{
 		kind:        "broker-not-registered",
@@ -157,7 +163,7 @@ var registrationErrorKinds = []rule{
 		textForOne:  "Broker %s is down but hosts replicas",
 		textForMany: "Brokers are down but host replicas: %s",
 		effect:      "The new controllers will wait for every broker that has a replica.",
-		fix:         "Start it. If it is gone for good, move its replicas to other brokers.",
+		fix:         "It must be up, or its replicas must move to other brokers. kstate audit shows how.",
 	},
 	{
 		kind:        "broker-registration-persistent",
@@ -167,7 +173,7 @@ var registrationErrorKinds = []rule{
 		textForOne:  "The registration of broker %s belongs to no process",
 		textForMany: "Registrations belong to no process: brokers %s",
 		effect:      "The new controllers will wait for it, even if there is no such broker.",
-		fix:         "Delete the znode with that id below /brokers/ids, and restart the broker if there is one.",
+		fix:         "The znode with that id below /brokers/ids must go, so that only a running broker registers there. kstate audit shows how.",
 	},
 	{
 		kind:        "broker-znode-unreadable",
@@ -177,7 +183,7 @@ var registrationErrorKinds = []rule{
 		textForOne:  "The registration of broker %s names no listener",
 		textForMany: "Registrations name no listener: brokers %s",
 		effect:      "The new controllers will wait for a broker that can register with them.",
-		fix:         "Restart the broker. If it is older than Kafka 3.4, upgrade it first.",
+		fix:         "The broker must run Kafka 3.4 or later. It registers anew when it gets the migration flag.",
 	},
 	{
 		kind:        "broker-lacks-inter-broker-listener",
@@ -187,7 +193,7 @@ var registrationErrorKinds = []rule{
 		textForOne:  "Broker %s lacks the inter-broker listener",
 		textForMany: "Brokers lack the inter-broker listener: %s",
 		effect:      "KRaft rejects the broker's registration and keeps waiting for it.",
-		fix:         "Add the listener to its server.properties, and restart it. If brokers use another listener, pass a broker's settings with --properties FILE.",
+		fix:         "Add the listener to its server.properties. If brokers use another listener, pass a broker's settings with --properties FILE.",
 	},
 	{
 		kind:        "broker-id-not-a-number",
@@ -345,7 +351,7 @@ var dualWriteErrorKinds = []rule{
 		textForOne:  "Partition %s never had a leader",
 		textForMany: "Partitions never had a leader: %s",
 		effect:      "When one of its brokers restarts, none of that broker's leader changes will reach ZooKeeper or the brokers that still depend on it.",
-		fix:         "Start its brokers, then make another broker the controller so that it elects a leader.",
+		fix:         "It needs a leader, for which its brokers must be up. kstate audit shows how.",
 	},
 	{
 		kind:        "duplicate-replica",
@@ -370,7 +376,7 @@ var propertiesErrorKinds = []rule{
 		textForOne:  "%s has an inter.broker.protocol.version that is too old",
 		textForMany: "The inter.broker.protocol.version is too old: %s",
 		effect:      "With the migration flag, the broker doesn't start.",
-		fix:         "Upgrade all brokers to Kafka 3.9.2, then raise inter.broker.protocol.version to 3.9.",
+		fix:         "All brokers need Kafka 3.9.2, and then inter.broker.protocol.version=3.9.",
 	},
 	{
 		kind:        "protocols-differ",
@@ -380,7 +386,7 @@ var propertiesErrorKinds = []rule{
 		textForOne:  "%s has a different inter.broker.protocol.version than the others",
 		textForMany: "Brokers have different versions of inter.broker.protocol.version: %s",
 		effect:      "KRaft accepts only brokers whose version matches its metadata.version, and keeps waiting for the others.",
-		fix:         "Give all brokers the same version, and format the controllers with it (kafka-storage.sh format --release-version).",
+		fix:         "Every broker needs the same version, which must also be the controllers' --release-version." + askPlanner,
 	},
 	{
 		kind:        "migration-settings-wrong",
@@ -490,7 +496,7 @@ var propertiesErrorKinds = []rule{
 		textForOne:  "%s already makes a KRaft broker: process.roles has broker",
 		textForMany: "These already make KRaft brokers, because process.roles has broker: %s",
 		effect:      "A KRaft broker is rejected until the metadata is copied, and the copy waits for every broker. A rolling restart with these settings stops all brokers.",
-		fix:         "Restart each broker in ZooKeeper mode first: with the migration flag, and without process.roles. Give a controller only process.roles=controller.",
+		fix:         "Until the metadata is copied, a broker's file needs the migration flag, and no process.roles. Give a controller only process.roles=controller.",
 	},
 	{
 		kind:        "controller-id-taken",

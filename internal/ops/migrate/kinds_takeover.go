@@ -55,4 +55,4 @@ var textsAfterTakeover = []rule{
 
 // checkProgressAdvice is the advice for an operator who checks a cluster whose migration has begun.
 const checkProgressAdvice = "Check the migration's progress: kstate migrate status. " +
-	"Only if you have abandoned it, roll it back (kstate migrate back), and check again."
+	"If you have abandoned it, that also has the steps back."

@@ -42,7 +42,7 @@ var propertiesWarningKinds = []rule{
 		subject:    aboutVersion,
 		textForOne: "The brokers' protocol is older than Kafka 3.9, so the controllers need --release-version %s",
 		effect:     "Controllers formatted without --release-version use their own release's version and reject every broker (UNSUPPORTED_VERSION).",
-		fix:        "Pass that flag to kafka-storage.sh format, or raise inter.broker.protocol.version to 3.9 first.",
+		fix:        "The controllers' --release-version must equal the brokers' inter.broker.protocol.version. If the controllers have run already, kstate migrate status has the steps.",
 	},
 	{
 		kind:        "setting-differs",
@@ -113,7 +113,7 @@ var propertiesWarningKinds = []rule{
 		textForOne:  "%s is for after the metadata is copied: process.roles has broker",
 		textForMany: "These are for after the metadata is copied, because process.roles has broker: %s",
 		effect:      "A broker that restarts with these settings before the metadata is copied is rejected and shuts down.",
-		fix:         "Restart each broker in ZooKeeper mode first: with the migration flag, and without process.roles.",
+		fix:         "Until then, a broker's file needs the migration flag, and no process.roles.",
 	},
 	{
 		kind:        "custom-authorizer",
@@ -134,7 +134,7 @@ var znodeWarningKinds = []rule{
 		subject:    aboutPath,
 		textForOne: "%s is empty",
 		effect:     "Kafka 3.9.2 repairs it. All earlier releases hang.",
-		fix:        "Delete it, or use Kafka 3.9.2.",
+		fix:        "Use Kafka 3.9.2, or remove it with kstate migrate back --clean.",
 	},
 	{
 		kind:        "partition-state-invented",

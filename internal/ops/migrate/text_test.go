@@ -59,7 +59,7 @@ func TestReportSuggestsNoHarmfulFix(t *testing.T) {
 		{
 			name:       "leftover of an earlier migration",
 			changes:    []string{copyDone},
-			want:       []string{"/migration was left behind", "Fix: Stop all KRaft controllers"},
+			want:       []string{"/migration was left behind", "Fix: It must be gone before any KRaft controller runs"},
 			wantAbsent: []string{"has begun already"},
 		},
 		{
