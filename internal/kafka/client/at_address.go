@@ -2,7 +2,6 @@ package client
 
 import (
 	"context"
-	"maps"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -37,29 +36,6 @@ func (c *Client) AskAt(ctx context.Context, address string, q kmsg.Request) (kms
 	return withTemporaryNode(ctx, c, address, func(ctx context.Context, n *Node) (kmsg.Response, error) {
 		return n.Request(ctx, q)
 	})
-}
-
-// FindBrokers queries every bootstrap address and returns the host:port addresses of all the
-// brokers listed, keyed by ID. Brokers that are down may be missing. It returns an error only if it
-// finds no brokers.
-func (c *Client) FindBrokers(ctx context.Context) (map[int32]string, error) {
-	found := map[int32]string{}
-	var lastErr error
-	for _, address := range c.bootstrap {
-		listed, err := withTemporaryNode(ctx, c, address, func(ctx context.Context, n *Node) (map[int32]string, error) {
-			return n.Brokers(ctx)
-		})
-		if err != nil {
-			lastErr = err
-			continue
-		}
-		maps.Copy(found, listed)
-	}
-
-	if len(found) == 0 {
-		return nil, lastErr
-	}
-	return found, nil
 }
 
 // APIVersions calls Node.APIVersions on a temporary connection to address.

@@ -21,6 +21,7 @@ type Migration struct {
 	Obstacle        string   // why a rollback isn't possible now; empty if it is
 	Unverified      string   // why kstate can't check that the KRaft controllers have stopped; empty if it can
 	Warnings        []string // things the operator must verify
+	Notes           []string // what comes after the rollback
 }
 
 // RollbackOptions holds the operator's choices for RollBackMigration.
@@ -131,10 +132,9 @@ func (d *draft) planRollback(m Migration, znodes migrationZnodes, opt RollbackOp
 		d.delete(znodes.migration)
 	}
 
-	d.addNote("afterwards, restart each broker without zookeeper.metadata.migration.enable or the " +
-		"KRaft controller settings")
-	d.addNote("wait a minute before the first restart: " +
-		"a broker that has not heard from the new controller yet takes five minutes to stop")
+	for _, note := range m.Notes {
+		d.addNote("%s", note)
+	}
 }
 
 func (d *draft) addMigrationWarnings(m Migration) {

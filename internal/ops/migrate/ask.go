@@ -1,6 +1,7 @@
 package migrate
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"maps"
@@ -11,6 +12,7 @@ import (
 
 	"kstate/internal/kafka/client"
 	"kstate/internal/kafka/security"
+	"kstate/internal/util/oserr"
 	"kstate/model"
 )
 
@@ -33,18 +35,17 @@ type Node struct {
 
 	Settings map[string]string // nil if the node didn't return its config
 	Problem  string            // why Settings is nil
+	Silent   bool              // it is Down, but did not refuse the connection: it hangs, or is out of reach
 
 	// MetadataSync is queried separately, and only after a KRaft controller has taken over.
 	MetadataSync MetadataSync
 }
 
-// AskBrokers queries every broker that can be discovered from c's bootstrap addresses. Brokers that
-// are down may be missing from the result. It returns an error only if no address responds.
-func AskBrokers(ctx context.Context, c *client.Client) (map[int32]*Node, error) {
-	addresses, err := c.FindBrokers(ctx)
-	if len(addresses) == 0 {
-		return nil, err
-	}
+// AskBrokers queries every broker that c's bootstrap addresses list, and those that are registered in
+// ZooKeeper. Brokers that are down may be missing from the result, which is never nil. The error says why
+// none responds, if that is so.
+func AskBrokers(ctx context.Context, c *client.Client, registered []model.Broker) (map[int32]*Node, error) {
+	addresses, findErr := c.FindBrokers(ctx, registered)
 
 	nodes := map[int32]*Node{}
 	var wg sync.WaitGroup
@@ -54,7 +55,20 @@ func AskBrokers(ctx context.Context, c *client.Client) (map[int32]*Node, error) 
 		wg.Go(func() { n.queryBroker(ctx, c) })
 	}
 	wg.Wait()
+
+	if !anyResponds(nodes) {
+		return nodes, cmp.Or(findErr, errors.New("no broker that they list responds"))
+	}
 	return nodes, nil
+}
+
+func anyResponds(nodes map[int32]*Node) bool {
+	for _, n := range nodes {
+		if n.Mode != Down {
+			return true
+		}
+	}
+	return false
 }
 
 // queryBroker fills in n's mode, offset and settings. It stops at the first request that fails, and
@@ -67,6 +81,7 @@ func (n *Node) queryBroker(ctx context.Context, c *client.Client) {
 	}
 	if err != nil {
 		n.Problem = err.Error()
+		n.Silent = !oserr.IsRefused(err)
 		return
 	}
 

@@ -27,7 +27,7 @@ func TestAskBrokersAndQuorum(t *testing.T) {
 	defer c.Close()
 
 	// The brokers show their modes, and the settings that aren't sensitive.
-	nodes, err := AskBrokers(t.Context(), c)
+	nodes, err := AskBrokers(t.Context(), c, nil)
 	if err != nil {
 		t.Fatal(err)
 	}

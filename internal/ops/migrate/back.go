@@ -4,7 +4,6 @@ import (
 	"fmt"
 
 	"kstate/internal/ops/admin"
-	"kstate/internal/util/text"
 	"kstate/model"
 	"kstate/model/znode"
 )
@@ -24,6 +23,7 @@ func RollbackFacts(seen Observation) admin.Migration {
 		Obstacle:        b.obstacleToRollback(),
 		Unverified:      b.whyControllersUnverified(),
 		Warnings:        b.warningsBeforeRollback(),
+		Notes:           notesForRollback(),
 	}
 }
 
@@ -77,10 +77,8 @@ func (b *statusBuilder) warningsBeforeRollback() []string {
 	}
 
 	if down := b.brokers(Down); len(down) > 0 {
-		warnings = append(warnings, text.Pluralf(len(down),
-			"%s did not answer: start it in ZooKeeper mode only",
-			"%s did not answer: start them in ZooKeeper mode only",
-			model.NameBrokers(down)))
+		warnings = append(warnings, fmt.Sprintf(
+			"%s did not answer, and may only run in ZooKeeper mode from now on", model.NameBrokers(down)))
 	}
 	return warnings
 }

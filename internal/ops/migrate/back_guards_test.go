@@ -34,7 +34,7 @@ func TestBackIsRefusedDuringDualWrite(t *testing.T) {
 		seen := observeRunningMigration(t)
 		seen.Cluster.SetDualWrite(true)
 
-		checkContains(t, RollbackFacts(seen).Obstacle, "stop all KRaft controllers first")
+		checkContains(t, RollbackFacts(seen).Obstacle, "Stop the KRaft controllers. Then run kstate migrate back")
 	})
 
 	t.Run("broker is in KRaft mode", func(t *testing.T) {
@@ -42,7 +42,7 @@ func TestBackIsRefusedDuringDualWrite(t *testing.T) {
 		seen.Cluster.SetDualWrite(true)
 		seen.Nodes = map[int32]*Node{9: {ID: 9, Mode: KRaftMode}}
 
-		checkContains(t, RollbackFacts(seen).Obstacle, "kstate migrate status says what to do first")
+		checkContains(t, RollbackFacts(seen).Obstacle, "broker 9 still runs in KRaft mode")
 	})
 }
 
@@ -92,7 +92,8 @@ func TestBackWarnsOfUnregisteredBrokers(t *testing.T) {
 		seen := observeRunningMigration(t, deleted("/brokers/ids"))
 		seen.Nodes = map[int32]*Node{} // they were queried, without any result
 
-		checkContains(t, fmt.Sprint(RollbackFacts(seen).Warnings), "did not answer: start them in ZooKeeper mode only")
+		checkContains(t, fmt.Sprint(RollbackFacts(seen).Warnings), "did not answer, and may only run in ZooKeeper mode")
+		checkContains(t, RollbackFacts(seen).Obstacle, "no broker answers")
 	})
 }
 

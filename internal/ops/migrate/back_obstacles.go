@@ -31,15 +31,28 @@ func (b *statusBuilder) obstacleToRollback() string {
 		mismatch := st.Controllers.clusterIDMismatchText(st.znodes.clusterID)
 		return mismatch + ". kstate migrate status says what to check"
 
-	case b.showsRunningController():
-		return runningControllerObstacle(st.Controllers.where(Controller.isRunning), kraftBrokers)
-
 	case len(kraftBrokers) > 0:
-		return fmt.Sprintf(
-			"restart %s in ZooKeeper mode first: in KRaft mode, brokers don't listen to a controller in ZooKeeper",
-			model.NameBrokers(kraftBrokers))
+		return b.withFirstSteps(text.Pluralf(len(kraftBrokers),
+			"%s still runs in KRaft mode, and would not listen to a controller in ZooKeeper",
+			"%s still run in KRaft mode, and would not listen to a controller in ZooKeeper",
+			model.NameBrokers(kraftBrokers)))
+
+	case b.showsRunningController():
+		return b.withFirstSteps("a KRaft controller is running, and would begin again")
+
+	case b.noBrokerResponds():
+		return "no broker answers, so some may run in KRaft mode. kstate migrate status says what to check"
 	}
 	return b.obstacleBesidesControllers()
+}
+
+// withFirstSteps adds to an obstacle what the operator must do about it.
+func (b *statusBuilder) withFirstSteps(obstacle string) string {
+	steps := b.status.Back.Steps
+	if len(steps) == 0 {
+		return obstacle + ". kstate migrate status says what to do first"
+	}
+	return obstacle + ". " + capitalize(steps.String())
 }
 
 // showsRunningController reports whether anything shows that a KRaft controller runs. Dual-write mode does,
@@ -48,28 +61,15 @@ func (b *statusBuilder) showsRunningController() bool {
 	return b.Cluster.Config().DualWrite || b.Quorum.anyIsRunning()
 }
 
-// runningControllerObstacle tells the operator what to do about a running KRaft controller, which would take
-// over again after a rollback. identified is empty if kstate can't say which controllers run.
-func runningControllerObstacle(identified Controllers, kraftBrokers []string) string {
-	const stopAll = "a KRaft controller is running, and would begin again: stop all KRaft controllers first"
-
-	switch {
-	case len(kraftBrokers) > 0: // they need their controllers until they are back in ZooKeeper mode
-		return text.Pluralf(len(kraftBrokers),
-			"a KRaft controller is running, and %s still runs in KRaft mode. kstate migrate status says what to do first",
-			"a KRaft controller is running, and %s still run in KRaft mode. kstate migrate status says what to do first",
-			model.NameBrokers(kraftBrokers))
-	case len(identified) > 0: // "... first (controller 3000 is up)"
-		return stopAll + text.Pluralf(len(identified), " (%s is up)", " (%s are up)", identified)
-	}
-	return stopAll
+// topicsAreGone reports whether a KRaft controller that skipped the copy has deleted the topics from ZooKeeper.
+func (b *statusBuilder) topicsAreGone() bool {
+	return b.copySkipped() && (b.is(DualWrite) || b.LostTopics > 0)
 }
 
 // obstacleBesidesControllers returns what would prevent a rollback even if no KRaft controller were running,
 // or "" if nothing would.
 func (b *statusBuilder) obstacleBesidesControllers() string {
-	// A KRaft controller that skipped the initial copy knows no topics, and deletes them from ZooKeeper.
-	if b.copySkipped() && (b.is(DualWrite) || b.LostTopics > 0) {
+	if b.topicsAreGone() {
 		return "the topics are gone from ZooKeeper: restore them first"
 	}
 

@@ -23,13 +23,13 @@ func TestBackAtRecordedSteps(t *testing.T) {
 	}{
 		{"forward: controller provisioned", "", 1}, // no broker knows the controllers yet
 		{"forward: dual write", "a KRaft controller is running", 3},
-		{"forward: broker 1 in KRaft mode", "a KRaft controller is running", 1},
-		{"forward: controller down in dual write", "restart brokers 1, 2 and 3 in ZooKeeper mode first", 1},
+		{"forward: broker 1 in KRaft mode", "broker 1 still runs in KRaft mode", 1},
+		{"forward: controller down in dual write", "brokers 1, 2 and 3 still run in KRaft mode", 1},
 		{"forward: finalized", "the migration is finalized", 2},
 		{"back: dual write", "a KRaft controller is running", 41},
 		{"back: KRaft controller stopped", "", 41},
 		{"back: znodes deleted", "", 41},
-		{"brokers-die: brokers 1 and 2 died", "a KRaft controller is running", 1},
+		{"brokers-die: brokers 1 and 2 died", "broker 3 still runs in KRaft mode", 1},
 		{"missing-broker: waits for broker 7", "a KRaft controller is running", 2},
 	}
 	for _, tt := range tests {
@@ -167,14 +167,7 @@ func checkBackAgreesWithStatus(t *testing.T, seen Observation) {
 	if !calledSafe || obstacle == "" {
 		return // only refusing a safe rollback can be a contradiction
 	}
-	if want := firstStepOf(verdict); !strings.HasPrefix(obstacle, want) {
+	if want := capitalize(verdict.Reason); !strings.HasSuffix(obstacle, want) {
 		t.Errorf("the status calls the rollback safe: got Obstacle = %q, want none or %q", obstacle, want)
 	}
-}
-
-// firstStepOf returns a verdict's advice without its details. For example, it shortens
-// "restart broker 1 in ZooKeeper mode first, with the migration flag" to the part before the comma.
-func firstStepOf(verdict Verdict) string {
-	step, _, _ := strings.Cut(verdict.Reason, ", with the migration flag")
-	return step
 }

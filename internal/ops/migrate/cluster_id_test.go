@@ -56,7 +56,7 @@ func testControllerOfSameCluster(t *testing.T, controller string) {
 
 	checkContains(t, status, "The new controllers wait until all brokers are ready")
 	checkAbsent(t, status, "another cluster id")
-	checkContains(t, rollbackObstacle, "stop all KRaft controllers first")
+	checkContains(t, rollbackObstacle, "Stop controller 3001")
 }
 
 // The controller may be serving another cluster, so kstate must not simply advise stopping or restarting it.
@@ -69,10 +69,10 @@ func testForeignControllerIsLeftAlone(t *testing.T, controller, wantShownID stri
 	texttest.CheckInOrder(t, status,
 		"controller 3001 at "+controller+" has another cluster id ("+wantShownID+") than ZooKeeper (ours)",
 		"Next: check whether you meant",
-		"Only if those controllers are new and serve no other cluster",
-		"format them with cluster id ours")
-	checkAbsent(t, status, "stop the KRaft controllers", "restart it")
-	checkAbsent(t, rollbackObstacle, "stop all")
+		"if they serve no other cluster, stop controller 3001",
+		"--cluster-id=ours")
+	checkAbsent(t, status, "Go back: yes", "restart controller")
+	checkAbsent(t, rollbackObstacle, "Stop controller")
 }
 
 // Once a KRaft controller has taken over our ZooKeeper, a foreign one can only mean a wrong address.

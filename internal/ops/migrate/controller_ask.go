@@ -22,6 +22,7 @@ func (ctrl *Controller) ask(ctx context.Context, c *client.Client, migration *zn
 	login := logInToController(ctx, c, ctrl.Address)
 	ctrl.Contact = login.contact
 	ctrl.Flag = login.migrationFlag
+	ctrl.metadataVersion = login.metadataVersion
 	if login.err != nil {
 		ctrl.Problem = login.err.Error()
 		return nil
@@ -50,6 +51,8 @@ type controllerLogin struct {
 	contact       Contact // whether the controller responds, and whether it rejects the login
 	migrationFlag *bool   // nil if the controller didn't reveal it
 	err           error   // nil if the login succeeded
+
+	metadataVersion model.InterBrokerProtocol // model.NoIBP unless the login succeeded
 }
 
 // logInToController sends ApiVersions twice. Without a login, the response shows that the controller runs
@@ -66,10 +69,10 @@ func logInToController(ctx context.Context, c *client.Client, address string) co
 		flag = &versions.ZkMigrationReady
 	}
 
-	_, err := c.APIVersions(ctx, address)
+	versions, err := c.APIVersions(ctx, address)
 	switch {
 	case err == nil:
-		return controllerLogin{contact: Answered, migrationFlag: flag}
+		return controllerLogin{contact: Answered, migrationFlag: flag, metadataVersion: metadataVersionIn(versions)}
 	case insistsOnTLS:
 		return controllerLogin{contact: Refused, err: fmt.Errorf("%w (%w)", probeErr, err)}
 	case errors.Is(err, context.DeadlineExceeded): // it answered the first request, and is only slow

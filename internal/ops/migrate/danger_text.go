@@ -7,16 +7,15 @@ import (
 	"kstate/model"
 )
 
-// dangerText tells the operator what harm d does to this cluster, and what to do about it.
+// dangerText tells the operator what harm d does to this cluster. The planner says what to do about it.
 func (st *Status) dangerText(d Danger) string {
 	switch d {
 	case MigrationLeftBehind:
 		return "/migration was left behind by an earlier migration. " +
-			"The next one would copy nothing, and delete all topics. " +
-			"Run kstate migrate back --clean before you start it"
+			"The next one would copy nothing, and delete all topics"
 	case CopySkipped:
-		return "Nothing was copied from ZooKeeper, and all topics are about to be deleted there. " +
-			"Stop the KRaft controllers now, then run kstate migrate back"
+		return "The controllers' metadata log has no copy of the cluster, so they will delete all topics from ZooKeeper. " +
+			"That takes only an election, or enough time"
 	case StateEpochAbove:
 		return st.stateEpochAboveText()
 	case BrokerCutOff:
@@ -42,19 +41,16 @@ func (st *Status) stateEpochAboveText() string {
 			"kstate migrate back prevents that"
 	}
 	return "The controller can't change some partitions now: " +
-		"they refuse producers with acks=all after the next failure (KAFKA-20488). " +
-		"Run kstate migrate back"
+		"they refuse producers with acks=all after the next failure (KAFKA-20488)"
 }
 
 func (st *Status) brokerCutOffText() string {
-	const effectAndAdvice = "They will get leaderships that they never hear of, and those partitions can't be written. " +
-		"Restart these brokers in KRaft mode now"
+	const effect = "They will get leaderships that they never hear of, and those partitions can't be written"
 
 	if st.Is(Finalized) {
-		return "The migration is finalized, but some brokers still run in ZooKeeper mode. " + effectAndAdvice
+		return "The migration is finalized, but some brokers still run in ZooKeeper mode. " + effect
 	}
-	return "The active controller has no migration flag, but some brokers still run in ZooKeeper mode. " +
-		effectAndAdvice
+	return "The active controller has no migration flag, but some brokers still run in ZooKeeper mode. " + effect
 }
 
 func (st *Status) quorumLostText() string {

@@ -108,9 +108,19 @@ func (b *statusBuilder) failoverMayFinalize() bool {
 // quorumLacksCopy reports whether the present quorum is known not to have copied the metadata.
 func (b *statusBuilder) quorumLacksCopy() bool {
 	leader := b.Quorum.Leader
-	logLacksCopy := leader != nil && isFalse(leader.Copied) // Copied is nil if the log is unknown
-	topicsAreGone := b.LostTopics > 0                       // the brokers have topics, but ZooKeeper has none
-	return logLacksCopy || topicsAreGone
+
+	// On the dashboard, the znodes may be newer than the leader's response.
+	logLacksCopy := leader != nil && isFalse(leader.Copied) && !leader.readBeforeCopy
+	topicsAreGone := b.LostTopics > 0 // the brokers have topics, but ZooKeeper has none
+
+	// No leader can have written records of a later epoch than its own.
+	claimedWithOtherLog := b.migration.KRaftControllerEpoch < b.migration.KRaftMetadataEpoch
+
+	// Controllers that have stopped or lost their leader still have that log.
+	disproved := leader != nil && isTrue(leader.Copied)
+	remembered := b.copySkippedEarlier && !disproved
+
+	return logLacksCopy || topicsAreGone || claimedWithOtherLog || remembered
 }
 
 // findSecondsUntilDeletion returns the least time until a quorum that has skipped the copy deletes the

@@ -102,7 +102,7 @@ func TestStatusOfLeaderWithoutFlag(t *testing.T) {
 			wantPhases:   []Phase{DualWrite},
 			wantDangers:  []Danger{Stalled},
 			wantText:     []string{"is not finalized", "brokers 2 and 4 are registered", "Next: start brokers 2 and 4 in KRaft"},
-			wantObstacle: "restart controller 3001 with the migration flag",
+			wantObstacle: "Restart controller 3001 with the migration flag",
 		},
 		{
 			name:         "blocked by a running broker",
@@ -110,8 +110,8 @@ func TestStatusOfLeaderWithoutFlag(t *testing.T) {
 			log:          []metadataRecord{registered(1, HybridMode)},
 			wantPhases:   []Phase{DualWrite},
 			wantDangers:  []Danger{Stalled},
-			wantText:     []string{"broker 1 is registered", "Next: stop no broker, and restart controller 3001 with"},
-			wantObstacle: "restart controller 3001 with the migration flag",
+			wantText:     []string{"broker 1 is registered", "Next: restart controller 3001 with the"},
+			wantObstacle: "Restart controller 3001 with the migration flag",
 		},
 		{
 			name:         "blocked by a broker that has moved since",
@@ -119,8 +119,8 @@ func TestStatusOfLeaderWithoutFlag(t *testing.T) {
 			log:          []metadataRecord{registered(1, HybridMode), registered(1, KRaftMode)},
 			wantPhases:   []Phase{DualWrite},
 			wantDangers:  []Danger{Stalled},
-			wantText:     []string{"Next: restart the active controller"},
-			wantObstacle: "restart controller 3001 with the migration flag",
+			wantText:     []string{"Next: restart controller 3001 without"},
+			wantObstacle: "Restart controller 3001 with the migration flag",
 		},
 		{
 			name:         "log is unknown",

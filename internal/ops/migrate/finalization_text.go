@@ -32,30 +32,6 @@ func (st *Status) blockedFinalizationText() string {
 	return fmt.Sprintf(format, cause)
 }
 
-// blockedFinalizationStep tells the operator what to do next about a blocked finalization.
-func (st *Status) blockedFinalizationStep() string {
-	// Brokers that run in ZooKeeper mode need the controller's updates before anything else.
-	if len(st.zooKeeperBrokers()) > 0 {
-		return "stop no broker, and " + st.restoreFlagsStep()
-	}
-	if down := st.controllersDown(); len(down) > 0 {
-		return ensureControllersRunStep(down)
-	}
-
-	brokers, known := st.blockingBrokers()
-	if known && len(brokers) == 0 {
-		return "restart the active controller, because Kafka finalizes only when a controller becomes active"
-	}
-
-	whichBrokers := "each broker that the active controller's server.log names"
-	if known {
-		whichBrokers = model.NameBrokers(brokers)
-	}
-	return fmt.Sprintf("start %s in KRaft mode. For one that is gone for good, run kafka-cluster.sh unregister. "+
-		"Then restart the active controller, because Kafka finalizes only when a controller becomes active",
-		whichBrokers)
-}
-
 // blockingBrokers returns the IDs of the brokers that are still registered with the quorum in ZooKeeper
 // mode. known is false if the metadata log doesn't show them.
 func (st *Status) blockingBrokers() (ids []int32, known bool) {

@@ -2,6 +2,7 @@ package migrate
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"kstate/internal/cluster/state"
@@ -34,6 +35,8 @@ type tracker struct {
 	// suspicions holds the dangers, such as a stall, that count only once they have persisted for
 	// confirmInterval.
 	suspicions suspicions
+	// copySkipped says that the last status had the danger CopySkipped.
+	copySkipped bool
 }
 
 // A queryResult holds the responses of the brokers and controllers, or the reason why there are none.
@@ -95,8 +98,10 @@ func (t *tracker) updateStatus(cluster *state.Cluster) *Status {
 	seen := t.last.responses
 	seen.Cluster = cluster
 	seen.suspectedEarlier = t.suspicions.suspectedBy(time.Now().Add(-confirmInterval))
+	seen.copySkippedEarlier = t.copySkipped
 
 	st := StatusOf(seen)
+	t.copySkipped = slices.Contains(st.Dangers, CopySkipped)
 	t.suspicions.update(st.suspectedNow, time.Now())
 	return st
 }

@@ -31,7 +31,7 @@ type logPosition struct {
 	epoch  int32
 }
 
-// readLog sets l.Copied, l.Finalized and l.ZooKeeperBrokers from the metadata log of the active
+// readLog sets the fields of l that come from the metadata log of the active
 // controller. A field stays nil if it isn't needed, or if the log can't be read. The migration argument
 // is the content of the /migration znode, or nil.
 func (l *Leader) readLog(ctx context.Context, c *client.Client, active *Controller, migration *znode.MigrationState) {
@@ -43,6 +43,12 @@ func (l *Leader) readLog(ctx context.Context, c *client.Client, active *Controll
 	log := metadataLogReader{node: node, leaderEpoch: l.Epoch, highWatermark: l.Offset}
 
 	l.Copied = log.hasState(ctx, logPosition{}, stateCopied, stateFinalized)
+	l.readBeforeCopy = migration != nil && migration.KRaftMetadataOffset <= 0
+	if active.lacksMigrationFlag() && isFalse(l.Copied) {
+		if awaitsCopy := log.hasState(ctx, logPosition{}, stateAwaitingCopy); awaitsCopy != nil {
+			l.CreatedWithoutFlag = new(!*awaitsCopy)
+		}
+	}
 
 	// /migration says how much of the log has been written to ZooKeeper, and by which leader. The
 	// migration can only have been finalized after that position.

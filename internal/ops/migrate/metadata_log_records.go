@@ -86,9 +86,10 @@ const (
 
 // The states of a migration that matter here. Kafka: ZkMigrationState.
 const (
-	noState        = -1 // the record is of another type
-	stateCopied    = 1  // MIGRATION: the metadata has been copied from ZooKeeper
-	stateFinalized = 3  // POST_MIGRATION: the controllers have stopped using ZooKeeper
+	noState           = -1 // the record is of another type
+	stateCopied       = 1  // MIGRATION: the metadata has been copied from ZooKeeper
+	stateAwaitingCopy = 2  // PRE_MIGRATION: the first leader had the migration flag
+	stateFinalized    = 3  // POST_MIGRATION: the controllers have stopped using ZooKeeper
 )
 
 // migrationState returns the state of the migration that r records, or noState.

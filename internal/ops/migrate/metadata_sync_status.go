@@ -3,6 +3,7 @@ package migrate
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"kstate/internal/util/text"
 	"kstate/model"
@@ -74,6 +75,11 @@ func (st *Status) unsyncedBrokersText() string {
 // probeTopicAdvice tells the operator how to find out whether the controller reaches the unconfirmed
 // brokers.
 func (st *Status) probeTopicAdvice() string {
+	return fmt.Sprintf("create a topic that kstate may describe, to see whether the active KRaft controller reaches %s: %s",
+		model.NameBrokers(st.UnconfirmedBrokers), strings.Join(st.probeTopicCommand(), " "))
+}
+
+func (st *Status) probeTopicCommand() []string {
 	// Each newly elected controller must create a topic of its own, so the name includes its epoch.
 	topic := fmt.Sprintf("migration-check-%d", st.znodes.kraftEpoch)
 
@@ -81,7 +87,8 @@ func (st *Status) probeTopicAdvice() string {
 	brokerCount := len(st.Modes) // every known broker has a mode
 	replicas := min(brokerCount, 3)
 
-	return fmt.Sprintf("create a topic that kstate may describe, to see whether the active KRaft controller reaches %s: "+
-		"kafka-topics.sh --bootstrap-server HOST:PORT --create --topic %s --partitions 1 --replication-factor %d",
-		model.NameBrokers(st.UnconfirmedBrokers), topic, replicas)
+	return []string{
+		"kafka-topics.sh", "--bootstrap-server", "HOST:PORT", "--create", "--topic", topic,
+		"--partitions", "1", "--replication-factor", text.Itoa(replicas),
+	}
 }

@@ -51,7 +51,7 @@ func ObjectionToStopping(
 func queryRemainingBrokers(
 	ctx context.Context, cluster *state.Cluster, c *client.Client, stopping []int32,
 ) (map[int32]*Node, error) {
-	brokers, err := askBrokersOfCluster(ctx, c, clusterIDIn(cluster))
+	brokers, err := askBrokersOfCluster(ctx, c, clusterIDIn(cluster), nil)
 	if err != nil {
 		return nil, err
 	}

@@ -3,11 +3,13 @@ package migrate
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
 	"kstate/internal/kafka/client"
+	"kstate/model"
 	"kstate/model/znode"
 )
 
@@ -24,6 +26,8 @@ type Observation struct {
 
 	// suspectedEarlier is the suspectedNow of a Status from at least confirmInterval ago.
 	suspectedEarlier []Danger
+	// copySkippedEarlier says that an earlier Status had the danger CopySkipped.
+	copySkippedEarlier bool
 }
 
 // observeNodes queries the brokers and the KRaft controllers, and adds their responses to obs. It does
@@ -38,8 +42,15 @@ func observeNodesWith(ctx context.Context, brokers *client.Client, obs *Observat
 	if brokers == nil {
 		return nil
 	}
-	obs.Nodes, err = askBrokersOfCluster(ctx, brokers, inputs.clusterID)
-	if err != nil {
+	obs.Nodes, err = askBrokersOfCluster(ctx, brokers, inputs.clusterID, inputs.registered)
+
+	// Controllers with a new log shut down every broker, and only they can show that this has happened.
+	if obs.Nodes != nil && err != nil && inputs.kraftOwnsController {
+		if len(configuredControllers(inputs.fileSettings)) == 0 {
+			return fmt.Errorf("%w. If all brokers are down, start nothing yet: "+
+				"add --properties with a controller's file, so that kstate can ask the controllers", err)
+		}
+	} else if err != nil {
 		return err
 	}
 
@@ -85,6 +96,8 @@ type queryInputs struct {
 	fileSettings map[string]string     // the settings from the operator's config files
 	migration    *znode.MigrationState // the content of /migration; nil if missing or unreadable
 
+	registered []model.Broker // the brokers that are registered in ZooKeeper
+
 	noTopics            bool // ZooKeeper has no topics
 	kraftOwnsController bool // a KRaft controller has taken over /controller
 
@@ -98,6 +111,7 @@ func queryInputsOf(cluster *state.Cluster) queryInputs {
 	inputs := queryInputs{
 		clusterID:           clusterIDIn(cluster),
 		fileSettings:        cluster.Config().Settings.Texts(),
+		registered:          slices.Clone(cluster.View().Brokers()),
 		noTopics:            cluster.View().TopicCount == 0,
 		kraftOwnsController: cluster.View().KRaft,
 	}
@@ -123,12 +137,15 @@ func clusterIDIn(cluster *state.Cluster) string {
 // clusterIDTimeout is how long to wait for the brokers to report their cluster ID.
 const clusterIDTimeout = 15 * time.Second
 
-// askBrokersOfCluster queries the brokers and returns their responses by broker ID. It fails if the brokers
-// belong to another cluster than clusterID, because all advice would then be about the wrong nodes.
-func askBrokersOfCluster(ctx context.Context, brokers *client.Client, clusterID string) (map[int32]*Node, error) {
-	nodes, err := AskBrokers(ctx, brokers)
+// askBrokersOfCluster queries the brokers and returns their responses by broker ID. If none responds, it
+// returns an error too. It returns only an error if the brokers belong to another cluster than clusterID,
+// because all advice would then be about the wrong nodes.
+func askBrokersOfCluster(
+	ctx context.Context, brokers *client.Client, clusterID string, registered []model.Broker,
+) (map[int32]*Node, error) {
+	nodes, err := AskBrokers(ctx, brokers, registered)
 	if err != nil {
-		return nil, source.Unknown(fmt.Errorf("ask the brokers at %s: %w", brokers.Via, err))
+		return nodes, source.Unknown(fmt.Errorf("ask the brokers at %s: %w", brokers.Via, err))
 	}
 
 	ctx, cancel := context.WithTimeout(ctx, clusterIDTimeout)

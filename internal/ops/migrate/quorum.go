@@ -23,10 +23,16 @@ type Leader struct {
 	Copied    *bool // the metadata has been copied from ZooKeeper to KRaft
 	Finalized *bool // the migration is finalized
 
+	// CreatedWithoutFlag says that the log is that of a new KRaft cluster. kstate reads it only if the
+	// leader lacks the migration flag.
+	CreatedWithoutFlag *bool
+
 	// ZooKeeperBrokers lists the brokers that are registered with the quorum in ZooKeeper mode, whether
 	// they are running or not. Nil means unknown, unlike an empty list. kstate reads them only if the
 	// leader lacks the migration flag (zookeeper.metadata.migration.enable) but has not finalized.
 	ZooKeeperBrokers *[]int32
+
+	readBeforeCopy bool // /migration recorded no copy yet when kstate read the log
 }
 
 // anyIsRunning reports whether any controller is known to be running.

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"kstate/internal/util/text"
+	"kstate/model"
 )
 
 // A Controller holds what kstate has learned about one KRaft controller by querying it. Its "migration
@@ -22,6 +23,8 @@ type Controller struct {
 	foreignClusterID string // its cluster ID if that differs from ZooKeeper's; otherwise empty
 	followsNoLeader  bool   // it follows no leader, and isn't the leader itself
 	unready          bool   // it has not read the metadata log since it started
+
+	metadataVersion model.InterBrokerProtocol // model.NoIBP if it didn't report one
 }
 
 // A Contact is the result of trying to query a KRaft controller.

@@ -75,7 +75,7 @@ func (c *quorumCheck) checkPhase() {
 func (c *quorumCheck) checkVerdicts() {
 	if c.scenario.isInDualWrite() {
 		c.require(c.rollbackIsSafe(), "a safe rollback")
-		c.require(c.status.Next() != "", "a next step")
+		c.require(c.status.Next.String() != "", "a next step")
 	} else {
 		c.require(!c.finalizingIsSafe(), "no offer to finalize")
 		c.require(!c.prints("Next: wait"), "no advice to wait")
@@ -133,7 +133,7 @@ func (c *quorumCheck) checkMissingFlags() {
 }
 
 func (c *quorumCheck) checkLostQuorum() {
-	next := c.status.Next()
+	next := c.status.Next.String()
 	reportsLoss := slices.Contains(c.status.Problems(), QuorumLost)
 
 	// kstate knows of the loss only if a follower accepts its login, and says that there is no leader.
@@ -166,7 +166,7 @@ func (c *quorumCheck) checkRefusedLogins() {
 		c.require(!c.prints(fixLoginAdvice), "no advice to fix kstate's login")
 	}
 	if followerIsAtFault && c.hasNoProblem() {
-		c.require(strings.HasPrefix(c.status.Next(), "check the keytab"), "checking the keytab as the next step")
+		c.require(strings.HasPrefix(c.status.Next.String(), "check the keytab"), "checking the keytab as the next step")
 	}
 
 	// If no follower is at fault, a working migration must not send the operator to check a keytab.
@@ -203,13 +203,13 @@ func TestHighKRaftEpochIsOnlyNoteInDualWrite(t *testing.T) {
 
 	text := statusOnOneLine(t, status)
 	checkAbsent(t, text, "Danger")
-	checkContains(t, text, "Go back: only with kstate: stop the KRaft controllers")
+	checkContains(t, text, "Go back: only with kstate: stop controllers 3002, 3003, 3001")
 	checkContains(t, text, "Note: do not delete the znodes by hand")
 	checkContains(t, text, "Next: restart broker 1 in KRaft mode")
 
 	dashboard := Summary(seen, "")
-	if dashboard.Next != status.Next() {
-		t.Errorf("next step on the dashboard = %q, want %q", dashboard.Next, status.Next())
+	if dashboard.Next != status.Next.String() {
+		t.Errorf("next step on the dashboard = %q, want %q", dashboard.Next, status.Next.String())
 	}
 	if got := dashboard.Dangers[0].Severity; got != finding.SeverityInfo {
 		t.Errorf("severity on the dashboard = %v, want %v", got, finding.SeverityInfo)

@@ -19,12 +19,19 @@ import (
 // queries the brokers and uses them to find and query the KRaft controllers.
 func ReadStatus(ctx context.Context, src source.Source, brokers *client.Client) (*Status, error) {
 	status, err := readStatusOnce(ctx, src, brokers, nil)
-	if err != nil || len(status.suspectedNow) == 0 {
-		return status, err
+	if err != nil {
+		return nil, err
+	}
+	return confirmSuspicions(ctx, src, brokers, status)
+}
+
+// confirmSuspicions returns status, or a later one if status suspects a danger. A single check can't tell a
+// stall from a step that has just begun, so such a danger counts only if a second check finds it too.
+func confirmSuspicions(ctx context.Context, src source.Source, brokers *client.Client, status *Status) (*Status, error) {
+	if len(status.suspectedNow) == 0 {
+		return status, nil
 	}
 
-	// A single check can't tell a stall from a step that has just begun. So it only suspects such a
-	// danger, which counts if a second check finds it too.
 	select {
 	case <-ctx.Done():
 		return nil, ctx.Err()

@@ -27,21 +27,23 @@ func CheckCluster(
 	if err != nil {
 		return nil, err
 	}
-	if nodesProveFinalized(ctx, snapshot, brokers, files) {
+	seen, status, err := observeForCheck(ctx, src, snapshot, brokers, files)
+	if err != nil {
+		return nil, err
+	}
+	if status != nil && status.Is(Finalized) {
 		return &Report{
 			Outcome:     GoesThrough,
 			Begun:       true,
 			Finalized:   true,
 			Controllers: []int32{}, // empty lists instead of null in JSON
 			NotChecked:  []string{},
+			Next:        status.Next,
 		}, nil
 	}
 
 	inputs := Inputs{Processes: slices.Clone(files), Overrides: overrides}
-	notChecked, err := addInputsFromBrokers(ctx, &inputs, snapshot, brokers)
-	if err != nil {
-		return nil, err
-	}
+	notChecked := addInputsFromBrokers(ctx, &inputs, seen.Nodes, brokers)
 	if len(files) == 0 {
 		notChecked = append(notChecked, notCheckedWithoutFiles)
 	}
@@ -56,6 +58,9 @@ func CheckCluster(
 
 	report := Check(snapshot, inputs)
 	report.NotChecked = append(notChecked, report.NotChecked...)
+	if status != nil && status.needsServerSteps() {
+		report.Next = status.Next
+	}
 	if dir, ok := src.(*source.DataDir); ok {
 		report.addDataDirCaveats(dir.Caveats())
 	}
@@ -71,45 +76,49 @@ const (
 		"if the file is from kstate export, which leaves them out"
 )
 
-// nodesProveFinalized reports whether the brokers and controllers prove that the migration is finalized.
-// It queries them only if a KRaft controller has taken over but isn't writing to ZooKeeper.
-func nodesProveFinalized(ctx context.Context, snapshot *state.Snapshot, brokers *client.Client, files []Process) bool {
-	if brokers == nil || snapshot.Config.DualWrite {
-		return false
+// observeForCheck queries the nodes, and returns their responses with the status of the migration. The
+// status is nil if brokers is.
+func observeForCheck(
+	ctx context.Context, src source.Source, snapshot *state.Snapshot, brokers *client.Client, files []Process,
+) (seen Observation, status *Status, err error) {
+	if brokers == nil {
+		return Observation{}, nil, nil
 	}
 
 	// The files give the controllers' addresses, in case the brokers don't.
+	var voters *config.Broker
 	for _, file := range files {
 		if file.has(votersSetting) {
-			voters := new(config.Broker).With(file.Name, votersSetting, file.Settings[votersSetting])
-			snapshot = snapshot.With(voters)
+			voters = new(config.Broker).With(file.Name, votersSetting, file.Settings[votersSetting])
 		}
 	}
 
-	obs := Observation{Cluster: state.ClusterOf(snapshot)}
-	if kraftHasTakenOver := obs.Cluster.View().KRaft; !kraftHasTakenOver {
-		return false
+	seen.Cluster = state.ClusterOf(snapshot.With(voters))
+	if err := observeNodes(ctx, brokers, &seen); err != nil {
+		return Observation{}, nil, err
 	}
-	if err := observeNodes(ctx, brokers, &obs); err != nil {
-		return false
+
+	if live, ok := src.(source.Live); ok {
+		live.Given = voters
+		src = live
 	}
-	return StatusOf(obs).Is(Finalized)
+	status, err = confirmSuspicions(ctx, src, brokers, StatusOf(seen))
+	return seen, status, err
+}
+
+// needsServerSteps reports whether the next steps belong in a check's report. Files are checked days before
+// the controllers exist, and that is no reason to start them.
+func (st *Status) needsServerSteps() bool {
+	return !slices.Contains(st.Phases, NotBegun) || len(st.Brokers(HybridMode, KRaftMode, Down)) > 0
 }
 
 // addInputsFromBrokers adds the topic IDs and each running broker's settings to inputs. It returns
 // entries for Report.NotChecked for what it couldn't get, which is everything if brokers is nil.
 func addInputsFromBrokers(
-	ctx context.Context, inputs *Inputs, snapshot *state.Snapshot, brokers *client.Client,
-) (notChecked []string, err error) {
+	ctx context.Context, inputs *Inputs, nodes map[int32]*Node, brokers *client.Client,
+) (notChecked []string) {
 	if brokers == nil {
-		return []string{notCheckedWithoutBrokers}, nil
-	}
-
-	z := snapshot.Znodes.Znode(znode.ClusterIDPath)
-	clusterID, _ := znode.DecodeClusterID(znode.ClusterIDPath, z.Data) // Check reports the error
-	nodes, err := askBrokersOfCluster(ctx, brokers, clusterID)
-	if err != nil {
-		return nil, err
+		return []string{notCheckedWithoutBrokers}
 	}
 	inputs.TopicIDs = AskTopicIDs(ctx, brokers, nodes)
 
@@ -122,7 +131,7 @@ func addInputsFromBrokers(
 		broker := Process{Name: fmt.Sprintf("Broker %d", id), Settings: node.Settings}
 		inputs.Processes = append(inputs.Processes, broker)
 	}
-	return notChecked, nil
+	return notChecked
 }
 
 // readACLIdentities returns the ZooKeeper identities that may change Kafka's znodes, or none if everybody may.

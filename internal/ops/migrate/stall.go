@@ -18,14 +18,17 @@ import (
 type stall int
 
 const (
-	noStall               stall = iota
-	stallForeignCluster         // the controllers have another cluster ID than ZooKeeper
-	stallStaleLog               // the controllers have the metadata log of an earlier migration
-	stallNoMigrationZnode       // the controllers haven't created /migration
-	stallNoTakeover             // all brokers are ready, but no controller takes over
-	stallNoDualWrite            // no controller keeps ZooKeeper up to date
-	stallInCopy                 // copying the metadata takes too long
-	stallInFinalizing           // a leader without the migration flag has declined to finalize
+	noStall                 stall = iota
+	stallForeignCluster           // the controllers have another cluster ID than ZooKeeper
+	stallStaleLog                 // the controllers have the metadata log of an earlier migration
+	stallCreatedWithoutFlag       // their log was begun without the migration flag
+	stallOtherProtocol            // they were formatted for a protocol that no broker has
+	stallBrokersDetached          // brokers with the migration flag don't copy the log
+	stallNoMigrationZnode         // the controllers haven't created /migration
+	stallNoTakeover               // all brokers are ready, but no controller takes over
+	stallNoDualWrite              // no controller keeps ZooKeeper up to date
+	stallInCopy                   // copying the metadata takes too long
+	stallInFinalizing             // a leader without the migration flag has declined to finalize
 )
 
 // These limits say how long the controllers may work without writing to ZooKeeper.
@@ -33,6 +36,9 @@ const (
 	// takeoverTimeout is the limit from the last broker's start to the beginning of the migration. The
 	// waiting controllers poll at least once a minute. Kafka: KRaftMigrationDriver.PollTimeSupplier.
 	takeoverTimeout = 80 * time.Second
+
+	// attachTimeout is the limit from a broker's start until it fetches the metadata log.
+	attachTimeout = 30 * time.Second
 
 	// claimTimeout is the limit for a newly elected controller to claim /controller.
 	claimTimeout = 20 * time.Second
@@ -76,8 +82,15 @@ func (b *statusBuilder) findStallWhileWaiting() stall {
 	if leader := b.Quorum.Leader; leader != nil && isTrue(leader.Copied) {
 		return stallStaleLog
 	}
-	if b.migration == nil {
+	switch {
+	case b.logWasCreatedWithoutFlag():
+		return stallCreatedWithoutFlag
+	case b.quorumFitsNoBroker():
+		return stallOtherProtocol
+	case b.migration == nil:
 		return stallNoMigrationZnode
+	case b.hasDetachedBroker():
+		return stallBrokersDetached
 	}
 	if len(b.status.WaitsFor) > 0 {
 		return noStall // some node isn't ready
@@ -92,6 +105,23 @@ func (b *statusBuilder) findStallWhileWaiting() stall {
 		return stallNoTakeover
 	}
 	return noStall
+}
+
+// logWasCreatedWithoutFlag reports whether the controllers' first leader lacked the migration flag, which
+// makes their log that of a new KRaft cluster. Kafka: ActivationRecordsGenerator.recordsForEmptyLog.
+func (b *statusBuilder) logWasCreatedWithoutFlag() bool {
+	if leader := b.Quorum.Leader; leader != nil && leader.CreatedWithoutFlag != nil {
+		return *leader.CreatedWithoutFlag
+	}
+	// Any controller that had run with the flag would have created /migration.
+	return b.migration == nil && b.Quorum.leaderLacksFlag()
+}
+
+// hasDetachedBroker reports whether a broker has had enough time to fetch the metadata log, and doesn't.
+func (b *statusBuilder) hasDetachedBroker() bool {
+	return slices.ContainsFunc(parseBrokerIDs(b.brokersNotReachingQuorum()), func(id int32) bool {
+		return b.hasElapsedSince(attachTimeout, b.Cluster.RegisteredAt(id), b.modifiedAt(znode.MigrationPath))
+	})
 }
 
 // findStallAfterTakeover looks for a stall of controllers that have taken over /controller.

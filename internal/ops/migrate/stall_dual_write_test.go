@@ -38,10 +38,9 @@ func TestStatusDetectsStallsInDualWrite(t *testing.T) {
 			},
 		},
 		{
-			name:       "metadata query fails",
-			moment:     healthyDualWrite().withMetadataSync(SyncQueryFailed),
-			want:       []string{"Not known: whether broker 1 hears from the KRaft controller"},
-			wantAbsent: []string{"Next:"},
+			name:   "metadata query fails",
+			moment: healthyDualWrite().withMetadataSync(SyncQueryFailed),
+			want:   []string{"Not known: whether broker 1 hears from the KRaft controller", "Next: stop nothing"},
 		},
 		{
 			name:       "no metadata has ever arrived",
@@ -104,7 +103,7 @@ func TestStatusIfControllersRefuseLogin(t *testing.T) {
 			// Controller 3001 writes to ZooKeeper, so it must have the flag.
 			name:   "controllers' flags are unknown",
 			moment: writing.withBrokerModes(KRaftMode, KRaftMode),
-			want:   []string{"first make sure that controllers 3002, 3003 have the migration flag"},
+			want:   []string{"make sure that the migration flag is set on controllers 3002, 3003"},
 		},
 	})
 }

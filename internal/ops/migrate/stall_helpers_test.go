@@ -31,8 +31,8 @@ func runStallCases(t *testing.T, tests []stallCase) {
 			var wantProblems []Danger
 			if tt.wantDanger != "" {
 				wantProblems = []Danger{tt.wantDanger}
-				if got := status.summary("").Next; got != status.Next() {
-					t.Errorf("next step on the dashboard = %q, want %q", got, status.Next())
+				if got := status.summary("").Next; got != status.Next.String() {
+					t.Errorf("next step on the dashboard = %q, want %q", got, status.Next.String())
 				}
 			}
 			if got := status.Problems(); !slices.Equal(got, wantProblems) {

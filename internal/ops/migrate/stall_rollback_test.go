@@ -23,41 +23,42 @@ func TestStatusGuidesRollback(t *testing.T) {
 		{
 			name:   "broker is down in dual write",
 			moment: healthyDualWrite().withBrokerModes(Down, HybridMode),
-			want:   []string{"Go back: yes, but first start broker 1"},
+			want:   []string{"Go back: yes, start broker 1"},
 		},
 		{
 			name:   "controllers are stopped",
 			moment: afterLastWrite(NoAnswer),
 			want: []string{
 				"No KRaft controller answers",
-				"Next: kstate migrate back, if you have stopped the controllers to roll back",
+				"Next: if you are rolling back and no controller ever ran without the migration flag, run kstate migrate back",
+				"if you are migrating and the controllers were not formatted again, start controllers",
 			},
 		},
 		{
 			name:   "znodes are rolled back but brokers still have the flag",
 			moment: rolledBack(NoAnswer).withBrokerModes(HybridMode, HybridMode),
 			want: []string{
-				"you are back, but the migration flag is still on brokers 1 and 2",
-				"Next: restart broker 1 without the migration flag",
+				"a broker is the controller, but the migration flag is on brokers 1 and 2",
+				"Next: if you are rolling back, restart broker 1 without the migration flag",
 			},
 		},
 		{
 			name:   "znodes are rolled back and a broker is down",
 			moment: rolledBack(NoAnswer).withBrokerModes(Down, HybridMode),
 			want: []string{
-				"Next: start broker 1 without the migration flag, controller.quorum.voters and controller.listener.names",
+				"Next: if you are rolling back, start broker 1 without the migration flag",
 			},
 		},
 		{
 			// This looks the same as a new migration whose controllers have failed to start.
 			name:   "no controller responds and no broker has the flag",
 			moment: rolledBack(NoAnswer).withBrokerModes(ZooKeeperMode, ZooKeeperMode),
-			want:   []string{"if you have started the KRaft controllers, none answers: their server.log says why"},
+			want:   []string{"if you are migrating, start controllers", "their server.log says why"},
 		},
 		{
 			name:   "rollback is complete",
 			moment: rolledBack(controllersUnknown).withBrokerModes(ZooKeeperMode, ZooKeeperMode),
-			want:   []string{"first delete the log directories of the KRaft controllers whose meta.properties"},
+			want:   []string{"delete the log directories of the KRaft controllers whose meta.properties"},
 		},
 	})
 }

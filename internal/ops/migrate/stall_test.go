@@ -66,9 +66,13 @@ func TestStatusDetectsStalls(t *testing.T) {
 			want: []string{
 				"earlier migration",
 				"Next: check",
-				"Only then",
+				"if they serve no other cluster, stop controllers",
+				"then wait 51 s",
+				"then restart brokers 1 and 2",
 				"meta.properties",
-				"format them again",
+				"format them",
+				"then start controllers",
+				"Finish all of these steps",
 			},
 		},
 		{
@@ -81,7 +85,8 @@ func TestStatusDetectsStalls(t *testing.T) {
 				contact: Answered,
 			},
 			wantDanger: Stalled,
-			want:       []string{"have not created /migration", "Next: check", "format", "meta.properties"},
+			want:       []string{"have not created /migration", "Next: check", "then restart controllers"},
+			wantAbsent: []string{"format"},
 		},
 		{
 			name: "controllers refuse kstate's login before the takeover",

@@ -5,7 +5,7 @@ import (
 	"slices"
 )
 
-// This file explains a stalled migration to the operator: what may have caused it, and what to do.
+// This file explains a stalled migration to the operator: what may have caused it.
 // stall.go defines the kinds of stall.
 
 // stallText describes the stall and its possible causes. It returns "" if there is no stall.
@@ -19,6 +19,19 @@ func (st *Status) stallText() string {
 
 	case stallStaleLog:
 		return "The KRaft controllers have the metadata log of an earlier migration, so they will never begin"
+
+	case stallCreatedWithoutFlag:
+		return "The KRaft controllers first ran without the migration flag. " +
+			"Their metadata log can never take part in a migration, and with the flag they would exit"
+
+	case stallOtherProtocol:
+		return fmt.Sprintf("The KRaft controllers were formatted for %s, which is no broker's "+
+			"inter.broker.protocol.version, so they reject every broker", st.nodes.quorumProtocol)
+
+	case stallBrokersDetached:
+		return "Some brokers with the migration flag do not copy the controllers' metadata log. " +
+			"Either they can't reach the controllers, or they still have the log from before a format. " +
+			"In that case, the next election among the controllers may shut them down"
 
 	case stallNoMigrationZnode:
 		return "The KRaft controllers run, but have not created /migration. " +
@@ -47,56 +60,4 @@ func (st *Status) stallText() string {
 		return st.blockedFinalizationText()
 	}
 	return ""
-}
-
-// stallStep returns the operator's next step, which follows "Next: ". It returns "" if there is no stall.
-//
-// Each step that destroys a metadata log begins with a check, because kstate may have been given the
-// addresses of a working cluster.
-func (st *Status) stallStep() string {
-	switch st.stall {
-	case stallForeignCluster:
-		foreign := st.Controllers.where(Controller.isInOtherCluster)
-		return fmt.Sprintf("check whether you meant %s for this cluster: "+
-			"see --zookeeper, and controller.quorum.voters in --properties and on the brokers. "+
-			"Only if those controllers are new and serve no other cluster: "+
-			"stop them, delete their log directories, format them with cluster id %s, and start them",
-			foreign.withAddresses(), st.znodes.clusterID)
-
-	case stallStaleLog:
-		return fmt.Sprintf("check that kstate reads the live ZooKeeper in the zookeeper.connect of %s, "+
-			"and that no broker runs in KRaft mode. "+
-			"Only then stop %s, delete their log directories, format them again, and start them",
-			st.Controllers.withAddresses(), st.controllersByClusterID())
-
-	case stallNoMigrationZnode:
-		return fmt.Sprintf("check that kstate reads the live ZooKeeper in the zookeeper.connect of %s. "+
-			"Then find the cause in the server.log of a controller, and restart them once it is removed. "+
-			"If one has started without the flag, and no broker has ever run in KRaft mode, format %s again",
-			st.Controllers.withAddresses(), st.controllersByClusterID())
-
-	case stallNoTakeover:
-		return "find the cause in the server.log of the active controller (KRaftMigrationDriver), " +
-			"and run kstate migrate check"
-
-	case stallNoDualWrite:
-		return "stop no broker. Find the cause in the server.log of the active controller (KRaftMigrationDriver), " +
-			"and restart it once that is removed"
-
-	case stallInCopy:
-		return "stop no broker. Find the cause in the server.log of the active controller (KRaftMigrationDriver)"
-
-	case stallInFinalizing:
-		return st.blockedFinalizationStep()
-	}
-	return ""
-}
-
-// controllersByClusterID returns a phrase that identifies this cluster's controllers by what is on
-// their disks, which stays true even if kstate was given a wrong address.
-func (st *Status) controllersByClusterID() string {
-	if st.znodes.clusterID == "" {
-		return "the KRaft controllers whose meta.properties has the cluster.id of these brokers"
-	}
-	return "the KRaft controllers whose meta.properties has the cluster.id " + st.znodes.clusterID
 }

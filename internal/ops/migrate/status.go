@@ -18,6 +18,8 @@ type Status struct {
 	Back     Verdict  `json:"back"`     // whether it is safe to roll it back
 	Dangers  []Danger `json:"dangers"`  // what will cause harm unless the operator acts
 
+	Next Steps `json:"next"` // what to do now; never empty
+
 	// WaitsFor names the nodes that the new controllers are waiting for, with the reasons.
 	WaitsFor []string `json:"waits_for"`
 	// UnsyncedBrokers run in ZooKeeper mode, and lack metadata that the KRaft controller should have sent.

@@ -53,6 +53,7 @@ func runStatusBuilder(seen Observation) *statusBuilder {
 	// What the operator may do.
 	st.Finalize = b.finalizeVerdict()
 	st.Back = b.rollbackVerdict()
+	st.Next = planner{b}.next()
 	return b
 }
 
@@ -96,6 +97,9 @@ func (b *statusBuilder) mayBe(p Phase) bool { return slices.Contains(b.status.Ph
 
 // brokers returns the sorted IDs of the brokers that are in any of the given modes.
 func (b *statusBuilder) brokers(modes ...Mode) []string { return b.status.Brokers(modes...) }
+
+// noBrokerResponds reports whether the brokers were queried in vain, which may be a fault of the way to them.
+func (b *statusBuilder) noBrokerResponds() bool { return b.Nodes != nil && !anyResponds(b.Nodes) }
 
 // copySkipped reports whether the KRaft controllers have taken over without copying the metadata.
 func (b *statusBuilder) copySkipped() bool { return slices.Contains(b.status.Dangers, CopySkipped) }

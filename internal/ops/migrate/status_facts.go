@@ -35,6 +35,8 @@ type nodeFacts struct {
 
 	finalization finalization // the result of an attempt to finalize the migration, if there was one
 	leader       *Leader      // what the active controller has reported; nil if it didn't respond
+
+	quorumProtocol model.InterBrokerProtocol // the active controller's metadata.version, or model.NoIBP
 }
 
 func (b *statusBuilder) findNodeFacts() nodeFacts {
@@ -45,6 +47,7 @@ func (b *statusBuilder) findNodeFacts() nodeFacts {
 		noKRaftNodeResponds: b.isKRaftSilentAfterTakeover(),
 		finalization:        b.findFinalization(),
 		leader:              b.Quorum.Leader,
+		quorumProtocol:      b.quorumProtocol(),
 	}
 }
 

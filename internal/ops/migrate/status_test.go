@@ -176,11 +176,11 @@ func TestStatusListsNodesThatMigrationWaitsFor(t *testing.T) {
 	got := StatusOf(seen).WaitsFor
 
 	want := []string{
-		"controller 3001: restart it with the migration flag",
-		"broker 3: restart it with the migration flag",
-		"broker 2: it does not reach the KRaft controllers. Check controller.quorum.voters and the network",
+		"controller 3001: it lacks the migration flag",
+		"broker 3: it lacks the migration flag",
+		"broker 2: it does not copy the controllers' metadata log",
 		"broker 4: it is down",
-		"broker 7: it never existed, but partitions are being reassigned to it. Cancel the reassignment",
+		"broker 7: it never existed, but partitions are being reassigned to it",
 	}
 	if !slices.Equal(got, want) {
 		t.Errorf("WaitsFor:\n got %q\nwant %q", got, want)

@@ -28,7 +28,7 @@ func (st *Status) WriteJSON(w io.Writer) error {
 //	Controller 3000: active, with the migration flag
 //
 //	Finalize: no, broker 2 still runs in ZooKeeper mode, and would be cut off
-//	Go back:  yes, restart broker 1 in ZooKeeper mode first, with the migration flag
+//	Go back:  yes, restart broker 1 in ZooKeeper mode, with the migration flag, ...
 //
 //	Next: ...
 func (st *Status) WriteText(w io.Writer, now time.Time) error {
@@ -59,7 +59,7 @@ func (st *Status) printPhase(p *term.Printer, now time.Time) {
 		style = term.Warn
 	}
 	text := st.PhaseText()
-	headline := style.Of(strings.ToUpper(text[:1]) + text[1:])
+	headline := style.Of(capitalize(text))
 
 	// st.Since comes from ZooKeeper, which doesn't show when a migration was finalized.
 	startIsKnown := st.Since > 0 && !slices.Contains(st.Phases, Finalized)
@@ -81,7 +81,7 @@ func (st *Status) printDangers(p *term.Printer) {
 		p.Item(term.Bad.Of("Danger: "), term.Plain.Of(st.dangerText(d)))
 		if d == CopySkipped && st.DeletesInSeconds != nil {
 			untilDeletion := time.Duration(*st.DeletesInSeconds) * time.Second
-			p.Line(term.Bad.Sprintf("        It begins in %v at the earliest.", untilDeletion))
+			p.Line(term.Bad.Sprintf("        Without an election, it begins in %v at the earliest.", untilDeletion))
 		}
 	}
 }
@@ -184,9 +184,16 @@ func (st *Status) printAdvice(p *term.Printer) {
 		p.Item(term.Faint.Of("          Note: "), term.Plain.Of(st.Back.Note))
 	}
 
-	if next := st.Next(); next != "" {
-		p.Line()
-		p.Item(term.Good.Of("Next: "), term.Plain.Of(next))
+	p.Line()
+	st.Next.print(p)
+}
+
+// print prints the steps after "Next:", each in a paragraph of its own.
+func (steps Steps) print(p *term.Printer) {
+	label := "Next: "
+	for _, sentence := range steps.sentences() {
+		p.Item(term.Good.Of(label), term.Plain.Of(sentence))
+		label = strings.Repeat(" ", len(label))
 	}
 }
 

@@ -54,8 +54,7 @@ func readMigrationZnodes(cluster *state.Cluster) migrationZnodes {
 	} else if m.kraftOwnsController() {
 		m.znodesUnclear = true
 		m.addUnknown("whether there is a controller",
-			fmt.Sprintf("/controller belongs to KRaft controller %d, but /migration is gone. "+
-				"If no KRaft controller is running, run kstate migrate back", m.kraftOwner.Broker))
+			fmt.Sprintf("/controller belongs to KRaft controller %d, but /migration is gone", m.kraftOwner.Broker))
 	}
 
 	// A rollback also needs the controller epochs of all partitions.

@@ -29,7 +29,7 @@ func (r *Report) WriteText(w io.Writer, maxNames int) error {
 	p := term.NewPrinter(w)
 	if r.Finalized {
 		p.Verdict(term.Good, term.Good.Of("The migration is finalized, so there is nothing to check."))
-		p.Line(term.Plain.Of("For the next step: kstate migrate status"))
+		r.printNext(p)
 		return p.Flush()
 	}
 
@@ -48,7 +48,22 @@ func (r *Report) WriteText(w io.Writer, maxNames int) error {
 	if slices.ContainsFunc(groups, func(g findingGroup) bool { return g.isTruncatedAt(maxNames) }) {
 		rules.PrintTruncationNote(p, maxNames)
 	}
+	r.printNext(p)
 	return p.Flush()
+}
+
+// printNext prints the planner's steps, or else where to get them if a migration is under way.
+func (r *Report) printNext(p *term.Printer) {
+	switch {
+	case len(r.Next) > 0:
+		p.Line()
+		if r.count(Error) > 0 {
+			p.Line(term.Warn.Of("Correct the errors in znodes and files before the next step."))
+		}
+		r.Next.print(p)
+	case r.Finalized, r.DualWrite:
+		p.Line(term.Plain.Of("For the next step: kstate migrate status"))
+	}
 }
 
 // printVerdict prints the head of the report. A good outcome is qualified at once by the most
@@ -59,7 +74,6 @@ func (r *Report) printVerdict(p *term.Printer) {
 	case r.DualWrite:
 		p.Verdict(style, style.Sprintf("The migration is in dual-write, so only the settings were checked: %s, %s.",
 			text.Plural(r.count(Error), "error"), text.Plural(r.count(Warning), "warning")))
-		p.Line(term.Plain.Of("For the next step: kstate migrate status"))
 	case r.Begun:
 		p.Verdict(term.Warn, term.Warn.Of("A migration has begun already and may have finished."))
 		p.Line(term.Plain.Of(checkProgressAdvice))

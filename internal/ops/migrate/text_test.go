@@ -128,7 +128,7 @@ func TestStatusSaysWhatIsNotKnown(t *testing.T) {
 				"Not known: what is in /migration",
 				"Go back:  no, permission denied on /migration",
 			},
-			wantAbsent: []string{"Next:"},
+			wantAbsent: []string{"Next: stop", "Next: restart"},
 		},
 		{
 			name:    "invalid /migration",
@@ -208,8 +208,8 @@ func TestStatusSaysWhatIsNotKnown(t *testing.T) {
 			wantKnown: true,
 			want: []string{
 				"Danger: The controller can't change some partitions now",
-				"Run kstate migrate back",
-				"Go back:  you are back, but the controller's epoch is too low",
+				"Go back:  a broker is the controller, but its epoch is too low",
+				"Next: run kstate migrate back",
 			},
 			wantAbsent: []string{"nothing to go back"},
 		},

@@ -22,10 +22,14 @@ func (b *statusBuilder) findUnknowns() []string {
 	st := b.status
 	entries := append([]string{}, b.znodeUnknowns...) // [] in JSON, not null
 
+	if b.noBrokerResponds() {
+		entries = append(entries, unknownEntry("whether the brokers run", "none answers this host"))
+	}
+
 	// ZooKeeper looks the same after a rollback as while the controllers of a new migration are waiting.
 	if b.is(RolledBack) && len(st.Controllers) == 0 {
 		entries = append(entries, unknownEntry("whether new KRaft controllers are waiting already",
-			"no broker has their address. If there are any, stop them"))
+			"no broker has their address"))
 	}
 
 	if st.nodes.finalization == finalizationUnverified {

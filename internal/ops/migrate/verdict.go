@@ -15,6 +15,8 @@ type Verdict struct {
 	Unknown bool   `json:"unknown,omitempty"` // Safe is false only because kstate can't tell
 	Note    string `json:"note,omitempty"`    // anything else to know before taking the step
 
+	Steps Steps `json:"steps,omitempty"` // how a rollback goes on; if there are none, Status.Next comes first
+
 	// onlyWithKstate means that Safe is false only because a rollback by hand, which deletes the znodes,
 	// would do harm. `kstate migrate back` is safe.
 	onlyWithKstate bool
@@ -36,6 +38,11 @@ func nothingToDoVerdict(reason string) Verdict { return Verdict{Reason: reason} 
 
 func (v Verdict) withNote(note string) Verdict {
 	v.Note = note
+	return v
+}
+
+func (v Verdict) withSteps(steps Steps) Verdict {
+	v.Steps = steps
 	return v
 }
 

@@ -2,6 +2,9 @@ package migrate
 
 import (
 	"fmt"
+	"slices"
+
+	"kstate/model"
 )
 
 // This file decides whether a migration can be rolled back. A rollback restarts the KRaft brokers in
@@ -34,9 +37,9 @@ func (b *statusBuilder) rollbackVerdictAfterFinalizing() Verdict {
 	case finalizationUnverified:
 		return unknownVerdict("the migration may be finalized already. If so, there is no way back")
 	default: // Kafka has declined to finalize
-		reason := fmt.Sprintf("the active controller does not keep ZooKeeper up to date. First %s. "+
-			"A failover to a controller without the flag may finalize the migration", st.restoreFlagsStep())
-		return unsafeVerdict(reason).withNote(st.lowEpochWarning())
+		steps := planner{b}.rollBack()
+		reason := "the active controller does not keep ZooKeeper up to date. " + capitalize(steps.String())
+		return unsafeVerdict(reason).withSteps(steps).withNote(st.lowEpochWarning())
 	}
 }
 
@@ -49,8 +52,7 @@ func (b *statusBuilder) rollbackVerdictDuringMigration() Verdict {
 
 	// The topics are about to be deleted, which outweighs the doubts below.
 	if b.copySkipped() {
-		return safeVerdict("stop the KRaft controllers at once, before they delete the topics from ZooKeeper. " +
-			"Then run kstate migrate back")
+		return safeVerdict("and you must, before the topics are deleted from ZooKeeper").withSteps(planner{b}.rollBack())
 	}
 
 	// It may have been finalized by controllers that kstate can't see.
@@ -61,10 +63,11 @@ func (b *statusBuilder) rollbackVerdictDuringMigration() Verdict {
 		return unsafeVerdict(obstacle)
 	}
 
+	steps := planner{b}.rollBack()
 	if b.status.nextEpochIsTooLow() {
-		return onlyWithKstateVerdict(b.firstRollbackStep())
+		return onlyWithKstateVerdict(steps.String()).withSteps(steps)
 	}
-	return safeVerdict(b.firstRollbackStep())
+	return safeVerdict(steps.String()).withSteps(steps)
 }
 
 // nextEpochIsTooLow reports whether, after a rollback by hand, the next controller would have a lower
@@ -117,4 +120,35 @@ func (b *statusBuilder) obstacleToLeavingKRaftMode() string {
 			"a broker that you restart in that mode would know no partition"
 	}
 	return ""
+}
+
+// howToTellIfFinalized returns a sentence on how to find out whether the migration is finalized. An
+// active controller can show that, so it names the first thing that keeps kstate from reaching one.
+func (b *statusBuilder) howToTellIfFinalized() string {
+	st := b.status
+	switch {
+	case !st.nodes.brokersQueried:
+		return "Pass --bootstrap-server to find out"
+	case st.nodes.leaderless:
+		return "That shows once a controller is active again"
+	case st.Controllers.has(Controller.rejectsLogin):
+		return st.loginAdvice()
+	case b.Quorum.anyIsRunning():
+		return "Ask again once a majority of the controllers answers"
+	case len(b.brokers(KRaftMode)) > 0:
+		return "That shows once the KRaft controllers answer"
+	}
+	return "It is not if no KRaft controller ever ran without the migration flag"
+}
+
+// whyNothingToRollBack describes a cluster in which no migration is under way, including what is
+// left to do after a rollback.
+func (b *statusBuilder) whyNothingToRollBack() string {
+	if slices.Contains(b.status.Dangers, StateEpochAbove) {
+		return "a broker is the controller, but its epoch is too low"
+	}
+	if flagged := b.brokers(HybridMode); len(flagged) > 0 {
+		return "a broker is the controller, but the migration flag is on " + model.NameBrokers(flagged)
+	}
+	return "there is nothing to go back from"
 }

@@ -19,22 +19,25 @@ func (b *statusBuilder) findUnreadyNodes() []string {
 	// Every node needs the migration flag, zookeeper.metadata.migration.enable.
 	// Kafka: QuorumFeatures.reasonAllControllersZkMigrationNotReady
 	for _, c := range b.status.Controllers.where(Controller.lacksMigrationFlag) {
-		entries = append(entries, fmt.Sprintf("controller %s: restart it with the migration flag", c.name()))
+		entries = append(entries, fmt.Sprintf("controller %s: it lacks the migration flag", c.name()))
 	}
 	for _, id := range b.brokers(ZooKeeperMode) {
-		entries = append(entries, fmt.Sprintf("broker %s: restart it with the migration flag", id))
+		entries = append(entries, fmt.Sprintf("broker %s: it lacks the migration flag", id))
+	}
+	for _, id := range b.brokersWithOtherProtocol() {
+		entries = append(entries, fmt.Sprintf("broker %d: its inter.broker.protocol.version is %s instead of %s",
+			id, b.Nodes[id].protocol(), b.neededProtocol()))
 	}
 
 	for _, id := range b.brokersNotReachingQuorum() {
-		entries = append(entries, fmt.Sprintf(
-			"broker %s: it does not reach the KRaft controllers. Check controller.quorum.voters and the network", id))
+		entries = append(entries, fmt.Sprintf("broker %s: it does not copy the controllers' metadata log", id))
 	}
 	for _, id := range b.brokers(Down) {
 		entries = append(entries, fmt.Sprintf("broker %s: it is down", id))
 	}
 	for _, id := range b.brokersNeverSeen() {
 		entries = append(entries, fmt.Sprintf(
-			"broker %s: it never existed, but partitions are being reassigned to it. Cancel the reassignment", id))
+			"broker %s: it never existed, but partitions are being reassigned to it", id))
 	}
 	return entries
 }
