@@ -19,7 +19,7 @@ type Report struct {
 	Controllers []int32   `json:"controller_ids"` // unused IDs for the KRaft controllers
 	NotChecked  []string  `json:"not_checked"`    // what kstate couldn't check, and how to enable those checks
 
-	Next Steps `json:"next,omitempty"` // what to do with the servers, if a live cluster shows a need
+	Next Steps `json:"-"` // what to do with the servers, if a live cluster shows a need
 
 	uncheckedLogins string // the NotChecked entry shown next to the verdict, if any
 }

@@ -43,8 +43,8 @@ func loseAndRestoreQuorum(m *migration) {
 	m.quorum.Kill(active, followers[0])
 
 	toStart := m.waitForKstate(asBroker, "migrate status", clitest.ExitFound,
-		`(?s)^The KRaft controllers have lost their quorum.*Next: start controllers ([\d, ]+), which`)
-	m.dashboard.Await(migrationTimeout, "the lost quorum", clitest.ContainsAll("Next: start controllers"))
+		`(?s)^The KRaft controllers have lost their quorum.*Next: if .*?, start controllers ([\d, ]+) with`)
+	m.dashboard.Await(migrationTimeout, "the lost quorum", clitest.ContainsAll("Next: if", "start controllers"))
 	m.checkRefused(asOperator, "migrate back --yes", "a KRaft controller is running")
 	m.checkKstate(asOperator, "check --if-down 1", clitest.ExitUnknown, "")
 
@@ -61,7 +61,7 @@ func finalizeByFailover(m *migration) {
 	m.quorum.Kill(unflagged)
 	m.quorum.Start(withoutMigrationFlag, unflagged)
 	m.waitForKstate(asOperator, "migrate status", clitest.ExitOK,
-		fmt.Sprintf("Go back: .*but first restart controller %d with the migration flag", unflagged))
+		fmt.Sprintf("Go back: .*restart controller %d with the migration flag", unflagged))
 
 	failOverUntilFinalized(m)
 	m.waitForKstate(asBroker, "migrate status", clitest.ExitOK, `(?s)^The migration is finalized.*Go back:  no,`)
@@ -119,19 +119,19 @@ func TestRealMigrationRolledBack(t *testing.T) {
 	m.rollBrokers(realkafka.KRaftMode, m.cluster.IDs()...)
 
 	// Return the brokers to ZooKeeper mode.
-	brokers := m.waitForKstate(asOperator, "migrate status", clitest.ExitOK,
-		goBack+`restart brokers ([\d, and]+?) in ZooKeeper mode first, with the migration flag, one at a time`)
-	m.rollBrokers(realkafka.HybridMode, parseIDs(brokers)...)
+	m.waitForKstate(asOperator, "migrate status", clitest.ExitOK,
+		goBack+`restart broker 1 in ZooKeeper mode, with the migration flag, once kstate check`)
+	m.rollBrokers(realkafka.HybridMode, m.cluster.IDs()...)
 
 	// Stop the KRaft controllers, and let a broker become the controller.
 	backCommand := m.waitForKstate(asOperator, "migrate status", clitest.ExitOK,
-		goBack+`stop the KRaft controllers, then run kstate (.*)`)
+		goBack+`stop controllers [\d, ]+ the active one last. Then run kstate (.*)`)
 	m.quorum.Kill(m.quorum.IDs()...)
 	m.waitForKstate(asOperator, "migrate status", clitest.ExitUnknown,
-		`(?s)^No KRaft controller answers.*Next: kstate migrate back, `)
+		`(?s)^No KRaft controller answers.*Next: if you are rolling back.*run kstate migrate back`)
 	back := m.kstate(asOperator, backCommand+" --yes")
 	back.Check(t, clitest.ExitOK, "every partition has a leader", "")
-	back.Check(t, clitest.ExitOK, "restart each broker without zookeeper.metadata.migration.enable", "")
+	back.Check(t, clitest.ExitOK, "the brokers must lose the migration flag", "")
 	back.Check(t, clitest.ExitOK, "wait a minute before the first restart", "")
 
 	// That minute lets the new controller reach every broker. The brokers' logs show when it has.
@@ -145,7 +145,7 @@ func TestRealMigrationRolledBack(t *testing.T) {
 	}
 
 	// Remove the migration flag. The cluster must then be ready for another attempt.
-	m.waitForKstate(asOperator, "migrate status", clitest.ExitOK, `Next: restart broker 1 without the migration flag`)
+	m.waitForKstate(asOperator, "migrate status", clitest.ExitOK, `restart broker 1 without the migration flag`)
 	m.rollBrokers(realkafka.ZooKeeperMode, m.cluster.IDs()...)
 	m.waitForKstate(asOperator, "migrate status", clitest.ExitOK, `delete the log directories of the KRaft controllers`)
 	m.dashboard.Await(migrationTimeout, "no migration", func(screen string) bool {
@@ -153,6 +153,9 @@ func TestRealMigrationRolledBack(t *testing.T) {
 	})
 	m.waitForKstate(asOperator, "migrate check", clitest.ExitOK, "The migration goes through")
 
+	m.producer.checkNoWriteFailed()
 	m.cluster.KillBroker(m.cluster.ControllerID())
+	time.Sleep(time.Second) // so that some records are sent to the dead broker
+	m.producer.forgiveFailures()
 	m.checkRecordsAndLogs()
 }

@@ -192,13 +192,13 @@ func rollBack(m *securedMigration) {
 
 	m.zooKeeperLogin = login
 	m.checkKstate(asOperator, "migrate back --yes", clitest.ExitOK, "every partition has a leader")
-	m.checkKstate(asOperator, "migrate status", clitest.ExitOK, "Next: restart broker 1 without the migration flag")
+	m.checkKstate(asOperator, "migrate status", clitest.ExitOK, "restart broker 1 without the migration flag")
 }
 
 // retryWithOldMetadataLogs starts the controllers after a rollback, without formatting them again.
 func retryWithOldMetadataLogs(m *securedMigration) {
 	m.restartQuorumWith(nil)
-	m.waitForAlarm(`(?s)metadata log of an earlier migration.*format them again`)
+	m.waitForAlarm(`(?s)metadata log of an earlier migration.*format them`)
 	m.quorum.Kill(m.quorum.IDs()...)
 }
 
