@@ -76,6 +76,9 @@ type checkResult struct {
 	// undecided is the error that ends a check without an answer, after it has printed its metrics.
 	undecided error
 
+	// hasTestedSync is set if kstate has tested that the brokers hear from the KRaft controller.
+	hasTestedSync bool
+
 	unread  state.Coverage // the facts that are unknown because znodes could not be read
 	audited *audit.Result
 }
@@ -187,7 +190,7 @@ func newCheckResult(audited *audit.Result, verdict *audit.Verdict) *checkResult 
 		Lasting:      verdict.Lasting,
 		Assumed:      verdict.Assumed,
 		Complete:     verdict.Doubt == "" && !slices.ContainsFunc(answers.IDs(), hidesLeaders),
-		BrokersAsked: answers.Asked() && !answers.Fruitless(),
+		BrokersAsked: answers.Fruitful(),
 		NotKnown:     verdict.NotKnown,
 		Found:        map[finding.Severity]int{finding.SeverityError: 0, finding.SeverityWarning: 0},
 		Health:       audited.Cluster.Health(),

@@ -89,13 +89,13 @@ func (c *checkResult) confirmStopInDualWrite(inv *invocation, from source.Source
 		return nil
 	}
 
-	addresses, err := live.Brokers.Addresses(inv.ctx, cluster)
-	if err != nil {
-		return source.Unknown(err)
-	}
-	if addresses == nil { // no broker is in ZooKeeper mode
+	roll := c.audited.Snapshot.Brokers.RollCall
+	c.hasTestedSync = roll.Reached()
+	addresses := remainingInZooKeeperMode(cluster, roll, c.IfDown.Brokers)
+	if addresses == nil {
 		return nil
 	}
+
 	brokers, err := client.NewReadOnly(addresses, live.Brokers.Channel)
 	if err != nil {
 		return err
@@ -107,6 +107,17 @@ func (c *checkResult) confirmStopInDualWrite(inv *invocation, from source.Source
 		c.IfDown.Safe = false
 		c.IfDown.Reason = objection
 	}
-	c.BrokersAsked = true
 	return err
+}
+
+// remainingInZooKeeperMode returns the addresses of the registered brokers that respond and aren't stopping.
+// The roll call itself keeps a stop from passing if one of the others didn't respond.
+func remainingInZooKeeperMode(cluster *state.Cluster, roll state.RollCall, stopping []int32) (addresses []string) {
+	answers := state.BrokerAnswers{Brokers: roll}
+	for _, id := range model.Without(answers.IDs(), stopping) {
+		if answers.HasAnswered(id) && cluster.Lookup(znode.BrokerIDPath(id)).Exists {
+			addresses = append(addresses, roll[id].Address)
+		}
+	}
+	return addresses
 }

@@ -60,7 +60,7 @@ func (c *checkResult) headline() string {
 	}
 
 	answer := c.Verdict
-	if c.Healthy && !c.BrokersAsked {
+	if c.Healthy && !c.hasComparedBrokers() {
 		answer += " according to ZooKeeper"
 	}
 	if c.Healthy && c.Assumed != "" {
@@ -72,15 +72,23 @@ func (c *checkResult) headline() string {
 // caveats returns clauses that say what a check that has passed did not examine.
 func (c *checkResult) caveats() string {
 	var notes string
-	if !c.BrokersAsked {
-		if c.IfDown != nil { // querying would help even during a migration; see confirmStopInDualWrite
-			notes = "; " + state.NotAsked
-		} else {
-			notes = "; " + state.WhyNotAsked(c.audited.Cluster.View())
-		}
+	switch {
+	case c.hasComparedBrokers() || c.hasTestedSync:
+	case c.IfDown == nil:
+		notes = "; " + c.audited.Cluster.WhyNotAsked()
+	case c.BrokersAsked:
+		notes = "; kstate tested that the brokers respond, but not that they hear from the controller (--ask-brokers)"
+	default: // querying would help even during a migration; see confirmStopInDualWrite
+		notes = "; " + state.NotAsked
 	}
+
 	if len(c.NotKnown) > 0 {
 		notes += "; unknown: " + strings.Join(c.NotKnown, "; ")
 	}
 	return notes
+}
+
+// hasComparedBrokers reports whether the brokers' responses were compared with the znodes. A roll call doesn't.
+func (c *checkResult) hasComparedBrokers() bool {
+	return c.BrokersAsked && c.audited.Snapshot.Brokers.Asked()
 }

@@ -18,19 +18,9 @@ var ErrNoBootstrap = errors.New("no bootstrap server answers")
 // listenerOfBootstrap queries the bootstrap servers and returns the listener whose addresses they
 // advertise to clients. It fails if they belong to another cluster than the one in ZooKeeper.
 func (r *round) listenerOfBootstrap(ctx context.Context) (string, error) {
-	servers := strings.Join(r.Bootstrap, ",")
-	metadata, err := r.askAnyBootstrap(ctx)
+	metadata, err := r.metadataOfBootstrap(ctx)
 	if err != nil {
-		return "", fmt.Errorf("%w (%s, %s): %s", ErrNoBootstrap, servers,
-			r.Channel.Describe(err), describeNetworkError(err))
-	}
-
-	if why := r.clusterMismatch(metadata); why != "" {
-		if foreign := r.foreignBrokersIn(metadata); foreign != nil {
-			const advice = ". If that is this cluster's broker %d, correct the servers and the chroot in its zookeeper.connect"
-			why += fmt.Sprintf(advice, foreign[0].Broker)
-		}
-		return "", fmt.Errorf("--bootstrap-server %s: %s", servers, why)
+		return "", err
 	}
 
 	var advertised []string
@@ -43,6 +33,26 @@ func (r *round) listenerOfBootstrap(ctx context.Context) (string, error) {
 
 	// A proxy may have rewritten the addresses, so fall back on guessing.
 	return r.listenerOfProtocol(noListener)
+}
+
+// metadataOfBootstrap returns a bootstrap server's metadata. It fails if that belongs to another cluster.
+func (r *round) metadataOfBootstrap(ctx context.Context) (*kmsg.MetadataResponse, error) {
+	servers := strings.Join(r.Bootstrap, ",")
+	metadata, err := r.askAnyBootstrap(ctx)
+	if err != nil {
+		return nil, fmt.Errorf("%w (%s, %s): %s", ErrNoBootstrap, servers,
+			r.Channel.Describe(err), describeNetworkError(err))
+	}
+
+	if why := r.clusterMismatch(metadata); why != "" {
+		if foreign := r.foreignBrokersIn(metadata); foreign != nil {
+			const advice = ". If that is this cluster's broker %d, " +
+				"correct the servers and the chroot in its zookeeper.connect"
+			why += fmt.Sprintf(advice, foreign[0].Broker)
+		}
+		return nil, fmt.Errorf("--bootstrap-server %s: %s", servers, why)
+	}
+	return metadata, nil
 }
 
 // askAnyBootstrap requests metadata from all bootstrap servers concurrently. It returns the first

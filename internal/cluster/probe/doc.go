@@ -14,6 +14,8 @@
 // a request, read its handler in both the oldest and the newest Kafka release. A failed login or a
 // denied request is logged, so a Memory keeps it from being repeated (see also hidden_topics.go).
 //
+// While a KRaft controller is in charge, Ask queries nobody. Prober.CallRoll then tests only that the brokers respond.
+//
 // Prober.Readers is a separate query that finds the consumer groups of a topic that is about to be deleted.
 //
 // The cost of probing grows with the number of replicas rather than with brokers times partitions

@@ -135,23 +135,3 @@ func (r *round) listenerAt(addresses []string) string {
 	}
 	return ""
 }
-
-// Addresses returns the addresses that Ask would use for the registered brokers.
-func (p *Prober) Addresses(ctx context.Context, cluster *state.Cluster) (list []string, err error) {
-	r := &round{Prober: p, cluster: cluster, view: cluster.View()}
-
-	// Brokers in KRaft mode have no registration, and are known only from the ISRs.
-	if r.listeners() == nil {
-		return nil, nil
-	}
-
-	listener, _, err := r.chooseListener(ctx)
-	for _, b := range r.view.Brokers() {
-		for _, e := range b.Endpoints {
-			if e.Listener == listener {
-				list = append(list, addressOf(e.Host, e.Port))
-			}
-		}
-	}
-	return list, err
-}

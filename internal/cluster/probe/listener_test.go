@@ -4,7 +4,6 @@ package probe
 
 import (
 	"errors"
-	"slices"
 	"strings"
 	"testing"
 
@@ -87,31 +86,6 @@ func TestChooseListenerExplainsFailure(t *testing.T) {
 				t.Errorf("got error %v, want one that starts with %q", err, tt.wantPrefix)
 			}
 		})
-	}
-}
-
-// During a migration, brokers in KRaft mode count as live, but ZooKeeper has no address for them.
-func TestOnlyRegisteredBrokersHaveAddresses(t *testing.T) {
-	cluster := state.NewCluster(state.DefaultConfig())
-	put := func(path, data string) {
-		cluster.Apply(model.Znode{Path: path, Data: []byte(data), Stat: model.Stat{EphemeralOwner: 1}})
-	}
-	put("/controller", `{"version":2,"brokerid":3000,"timestamp":"1","kraftControllerEpoch":4}`)
-	put("/brokers/topics/t", `{"partitions":{"0":[1,2]}}`)
-	put("/brokers/topics/t/partitions/0/state", `{"controller_epoch":4,"leader":1,"version":1,"leader_epoch":3,"isr":[1,2]}`)
-	cluster.SetDualWrite(true)
-	prober := &Prober{Channel: plaintextChannel}
-
-	got, err := prober.Addresses(t.Context(), cluster)
-	if got != nil || err != nil {
-		t.Errorf("with both brokers in KRaft mode: got %v, %v; want nil, nil", got, err)
-	}
-
-	put("/brokers/ids/2", `{"version":4,"host":"h","port":1,"jmx_port":-1,"timestamp":"1",`+
-		`"endpoints":["A://h:1"],"listener_security_protocol_map":{"A":"PLAINTEXT"}}`)
-	got, err = prober.Addresses(t.Context(), cluster)
-	if want := []string{"h:1"}; !slices.Equal(got, want) || err != nil {
-		t.Errorf("with broker 2 in ZooKeeper mode: got %v, %v; want %v, nil", got, err, want)
 	}
 }
 

@@ -21,6 +21,10 @@ func (l Live) askBrokers(ctx context.Context, conn *zkwatch.Conn, snap *state.Sn
 	}
 
 	cluster := state.Decode(ctx, snap)
+	if l.CallsRoll && cluster.View().KRaft && cluster.Outdated() == "" {
+		return l.callRoll(ctx, snap, cluster)
+	}
+
 	answers, err := l.Brokers.Ask(ctx, snap, cluster, conn.Do)
 	switch {
 	case errors.Is(err, probe.ErrNeedsAllTopics):
@@ -43,6 +47,19 @@ func (l Live) askBrokers(ctx context.Context, conn *zkwatch.Conn, snap *state.Sn
 
 	dropNewerLogs(answers, cluster, conn.Do)
 	return snap.WithAnswersFor(cluster, answers), nil
+}
+
+// callRoll returns snap with the outcome of a roll call. It calls l.OnUnasked if that leaves a broker untested.
+func (l Live) callRoll(ctx context.Context, snap *state.Snapshot, cluster *state.Cluster) (*state.Snapshot, error) {
+	roll, err := l.Brokers.CallRoll(ctx, cluster)
+	if ctx.Err() != nil {
+		return nil, ctx.Err()
+	}
+
+	if failure := probe.FailureOf(roll.WithoutAbsent(), err); failure.Why != "" {
+		l.OnUnasked(failure.String())
+	}
+	return snap.WithAnswersFor(cluster, state.BrokerAnswers{RollCall: roll}), nil
 }
 
 // dropNewerLogs removes logs from the brokers' responses if their partitions were initialized while

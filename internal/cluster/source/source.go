@@ -42,6 +42,9 @@ type Live struct {
 	// OmitFruitless leaves the responses out of a snapshot if they show nothing. A file that is saved from
 	// it is then like one of ZooKeeper alone.
 	OmitFruitless bool
+	// CallsRoll makes Brokers test that every broker responds if a KRaft controller is in charge. Without it,
+	// the brokers of such a cluster aren't queried.
+	CallsRoll bool
 
 	sharedConn *zkwatch.Conn // set by InOneSession
 }

@@ -34,6 +34,9 @@ type BrokerAnswers struct {
 	NewestTopic int64 `json:"-"`
 
 	Symptoms Symptoms `json:"symptoms,omitzero"`
+
+	// RollCall takes the place of all the other fields while a KRaft controller is in charge. Files omit it.
+	RollCall RollCall `json:"-"`
 }
 
 // A BrokerAnswer holds one broker's responses. A field may be empty because the broker didn't

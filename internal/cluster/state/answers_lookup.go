@@ -42,6 +42,9 @@ func (a BrokerAnswers) Fruitless() bool {
 	return a.Asked() && len(a.unaskedIDs()) == len(a.Brokers) && !a.Symptoms.AnyRunsUnregistered()
 }
 
+// Fruitful reports whether the brokers were queried, in full or in a roll call, and that has shown something.
+func (a BrokerAnswers) Fruitful() bool { return (a.Asked() && !a.Fruitless()) || a.RollCall.Reached() }
+
 // unaskedIDs returns the brokers that kstate failed to query, possibly through no fault of theirs.
 func (a BrokerAnswers) unaskedIDs() []int32 {
 	return slices.DeleteFunc(a.IDs(), func(id int32) bool {

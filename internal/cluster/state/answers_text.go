@@ -12,8 +12,11 @@ const NotAsked = "brokers were not queried (--ask-brokers)"
 // WhyNotAsked returns a message explaining why the brokers were not queried. The usual message is
 // the constant NotAsked, which suggests a command-line flag. A cluster with a KRaft controller gets
 // a different message, because the flag wouldn't help.
-func WhyNotAsked(v *model.View) string {
-	if v.KRaft {
+func (s *Cluster) WhyNotAsked() string {
+	if s.answers.RollCall != nil {
+		return "kstate tests only that the brokers respond while KRaft is the controller (see kstate migrate status)"
+	}
+	if s.cluster.KRaft {
 		return "brokers are not queried while KRaft is the controller (see kstate migrate status)"
 	}
 	return NotAsked

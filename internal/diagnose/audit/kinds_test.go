@@ -19,6 +19,7 @@ import (
 // kindsTestedElsewhere lists the kinds of finding that no single snapshot can show, each with the
 // test that triggers it.
 var kindsTestedElsewhere = map[rules.Kind]string{
+	rules.BrokerAbsent:       "TestAbsentBrokerInDualWrite",
 	rules.BrokerDrained:      "ui.TestADrainIsRememberedAndIsOneEvent",
 	rules.BrokerFlapping:     "TestFlappingBrokerIsNotElected",
 	rules.ReplicaFlapping:    "TestFlappingBrokerIsNotElected",

@@ -3,10 +3,13 @@ package audit
 import (
 	"cmp"
 	"fmt"
+	"slices"
 
 	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
+	"kstate/internal/diagnose/rules"
 	"kstate/internal/diagnose/whatif"
+	"kstate/model/finding"
 )
 
 // isDualWrite reports whether the cluster is migrating to KRaft, with a KRaft controller that still
@@ -45,6 +48,13 @@ func (a *Result) ifDownInDualWrite(o *Outage) (*Outage, error) {
 		return o, nil
 	}
 
+	// The copy in ZooKeeper shows a failed broker in the ISRs until the controller has fenced it.
+	if absent := a.absentBrokerBesides(o.Brokers); absent != nil {
+		o.Safe = false
+		o.Reason = objectionWith("another broker is already in trouble", absent).text + ". See: kstate migrate status"
+		return o, nil
+	}
+
 	// The stop looks safe, but that answer stands only if nothing unknown could change it.
 	if unstable != nil {
 		return nil, source.Unknown(unstableError(o.Brokers, unstable))
@@ -63,4 +73,15 @@ func (a *Result) ifDownInDualWrite(o *Outage) (*Outage, error) {
 
 	a.qualifySafeVerdict(o)
 	return o, nil
+}
+
+// absentBrokerBesides returns a finding about a broker that doesn't respond and isn't among those that would
+// stop, or nil if there is none that counts.
+func (a *Result) absentBrokerBesides(stopping []int32) *finding.Finding {
+	for _, f := range a.Counted() {
+		if f.Is(rules.BrokerAbsent) && !slices.Contains(stopping, *f.Broker) {
+			return &f
+		}
+	}
+	return nil
 }

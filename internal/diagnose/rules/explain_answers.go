@@ -138,7 +138,7 @@ func (e *explanationBuilder) addUndeletedLogs(topic string) {
 func (e *explanationBuilder) addQuestionForBrokers(question string) {
 	answers := e.answers()
 	if !answers.Asked() {
-		e.NotKnown = append(e.NotKnown, question+": "+state.WhyNotAsked(e.view))
+		e.NotKnown = append(e.NotKnown, question+": "+e.znodes.WhyNotAsked())
 		return
 	}
 

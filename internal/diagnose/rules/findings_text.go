@@ -113,7 +113,7 @@ func printNoProblemsFound(out *term.Printer, s *state.Cluster) {
 	case s.BrokerAnswers().Asked():
 		out.Verdict(term.Good, term.Good.Of("No problems found in ZooKeeper or in the brokers' responses."))
 	default:
-		notQueried := state.WhyNotAsked(s.View()) // such as "brokers were not queried (--ask-brokers)"
+		notQueried := s.WhyNotAsked() // such as "brokers were not queried (--ask-brokers)"
 		out.Verdict(term.Good, term.Good.Of("ZooKeeper shows no problems"), term.Plain.Sprintf("; %s.", notQueried))
 	}
 }
@@ -126,7 +126,7 @@ func printAuditCaveat(out *term.Printer, s *state.Cluster) {
 	}
 
 	if !s.BrokerAnswers().Asked() && len(s.View().Brokers()) > 0 {
-		notQueried := state.WhyNotAsked(s.View())
+		notQueried := s.WhyNotAsked()
 		out.Line()
 		out.Line(term.Faint.Of(capitalizeFirst(notQueried) + "."))
 	}
