@@ -49,12 +49,12 @@ func referToMigrateStatus() Plan {
 	})
 }
 
-// migrateBack returns a plan that tells the operator to run "kstate migrate back" with the given flags.
-func migrateBack(description string, flags ...string) Plan {
+// referToMigrationSteps returns a plan that tells the operator to get the steps for a purpose, such as "for
+// raising the controller's epoch", from "kstate migrate status".
+func referToMigrationSteps(purpose string) Plan {
 	return planOf(action{
-		// This is a manual task, not an ActionRun: the operator has to know what the KRaft controllers are doing.
-		verb:        finding.ActionOther,
-		description: description,
-		command:     kstate("migrate back", flags),
+		verb:        finding.ActionLook,
+		description: "get the steps " + purpose,
+		command:     kstate("migrate status"),
 	})
 }
