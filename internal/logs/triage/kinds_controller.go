@@ -286,9 +286,25 @@ var controllerProblems = []*problemKind{
 	{
 		phrases: []string{"indicates an active migration, but the ZK state does not"},
 		title:   "a KRaft controller has the metadata log of a migration that its ZooKeeper does not show",
-		cause:   "its zookeeper.connect names another cluster, /migration was deleted by mistake, or its log was left from before a rollback",
-		next: "compare its zookeeper.connect with that of the brokers, and run kstate migrate status. Only if you have rolled back, and no broker uses the " +
-			"controllers in its controller.quorum.voters: stop these, move their metadata.log.dir aside, format them again, and start them",
+		cause: "its zookeeper.connect names another cluster, /migration was deleted by mistake, " +
+			"or its log was left from before a rollback",
+		next:     "compare its zookeeper.connect with the brokers', which must be the same. Then " + askMigrateStatus,
+		severity: finding.SeverityError,
+	},
+	{ // Kafka: ActivationRecordsGenerator.recordsForNonEmptyLog
+		phrases: []string{"ZK migrations enabled on a cluster that was created in KRaft mode"},
+		title:   "a KRaft controller exited, because its metadata log can't take part in a migration",
+		cause: "the controllers first ran without zookeeper.metadata.migration.enable=true, " +
+			"which can't be added later. They need a new log, " +
+			"but formatting them shuts down every running broker that has copied the old one",
+		next:     askMigrateStatus,
+		severity: finding.SeverityError,
+	},
+	{ // Kafka: KafkaRaftClient.handleFetchResponse
+		phrases:  []string{"The leader requested truncation to offset"},
+		title:    "{broker} gave up, because the KRaft controllers' metadata log lacks records that it has copied",
+		cause:    "the controllers were probably formatted again, or lost their disks, while it was running",
+		next:     askMigrateStatus,
 		severity: finding.SeverityError,
 	},
 	{ // Kafka: KafkaController.onNewPartitionCreation

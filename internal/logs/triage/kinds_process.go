@@ -168,6 +168,7 @@ var (
 		"Halting Kafka", "Shutdown broker because", "Halting broker because", "Halting due to", "Error writing to highwatermark file",
 		"Terminating due to java.", "Aborting due to java.", "by the Java Runtime Environment", "for the Java Runtime Environment",
 		"Could not create the Java Virtual Machine", "code=killed, status=9", "exited with code 137",
+		"Encountered fatal fault",
 	}
 )
 

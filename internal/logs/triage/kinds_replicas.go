@@ -237,10 +237,12 @@ var replicaProblems = []*problemKind{
 		timing:   timing{repeatsWithin: retryInterval, gracePeriod: time.Minute},
 	},
 	{
-		phrases:  []string{"alter-partition-channel-manager*Error due to"},
-		title:    "the thread with which {broker} changes ISRs died",
-		cause:    "the exception that Kafka logged, as after the rollback of a migration; no follower joins or leaves the ISRs that it leads",
-		next:     "only a restart brings that thread back: " + restartSafely,
+		phrases: []string{"alter-partition-channel-manager*Error due to"},
+		title:   "the thread with which {broker} changes ISRs died",
+		cause: "the exception that Kafka logged, as after the rollback of a migration; " +
+			"no follower joins or leaves the ISRs that it leads",
+		next: "that thread stays dead as long as the process runs. In a migration or its rollback, " + askMigrateStatus +
+			". Otherwise " + restartSafely,
 		quoted:   true,
 		severity: finding.SeverityError,
 	},

@@ -9,6 +9,10 @@ import "kstate/model/finding"
 // restartSafely is the advice to restart a broker, after the check that protects its partitions.
 const restartSafely = "restart the broker once kstate check --if-down {id} allows it"
 
+// askMigrateStatus is the advice in a migration to KRaft. A log doesn't show the migration's present phase, on
+// which it depends whether a server may be stopped, restarted or formatted.
+const askMigrateStatus = "run kstate migrate status, which says what to stop and start, and in which order"
+
 // resourceSymptoms are the failures that the lack of any resource can cause.
 const resourceSymptoms = failedStorage | failedReplica | failedProcess
 

@@ -200,21 +200,32 @@ func TestMigrationErrorsAreExplained(t *testing.T) {
 		},
 		{
 			name: "controllers have the log of an earlier migration",
-			line: "ERROR [KRaftMigrationDriver id=3] KRaft controller indicates an active migration, but the ZK state does not.",
-			want: []string{
-				"compare its zookeeper.connect",
-				"Only if you have rolled back",
-				"controller.quorum.voters",
-				"aside",
-				"format them again",
-			},
-			wantAbsent: []string{"delete their"},
+			line: "ERROR [KRaftMigrationDriver id=3] KRaft controller indicates an active migration, " +
+				"but the ZK state does not.",
+			want:       []string{"compare its zookeeper.connect", "kstate migrate status"},
+			wantAbsent: []string{"delete their", "format"},
+		},
+		{
+			name: "controller first ran without the migration flag",
+			line: "ERROR Encountered fatal fault: exception while completing controller activation\n" +
+				"java.lang.RuntimeException: Should not have ZK migrations enabled " +
+				"on a cluster that was created in KRaft mode.",
+			want:       []string{"first ran without zookeeper.metadata.migration.enable", "kstate migrate status"},
+			wantAbsent: []string{"killed", "Not explained"},
+		},
+		{
+			name: "controllers were formatted under a running broker",
+			line: "ERROR Encountered raftManager fault: Unexpected error in raft IO thread\n" +
+				"org.apache.kafka.common.KafkaException: The leader requested truncation to offset 0, " +
+				"which is below the current high watermark LogOffsetMetadata(offset=140, metadata=Optional.empty)",
+			want:       []string{"formatted again", "kstate migrate status"},
+			wantAbsent: []string{"Not explained"},
 		},
 		{
 			name: "AlterPartition thread dies after a rollback",
 			line: "ERROR [zk-broker-3-to-controller-alter-partition-channel-manager]: Error due to\n" +
 				"java.lang.IllegalArgumentException: A metric named 'MetricName [name=connection-count]' already exists, can't register another one.",
-			want: []string{"changes ISRs died", "already exists"},
+			want: []string{"changes ISRs died", "already exists", "kstate migrate status"},
 		},
 	})
 }
