@@ -139,6 +139,7 @@ func (p Properties) AsOneProcess() ([]Process, error) {
 	}
 
 	process := Process{Values: p.Values, brokenPaths: p.brokenPaths}
+	isSetting := Knows // in a log or a manifest, most lines are no settings
 	switch {
 	case strings.Contains(p.text, "KafkaConfig values:"):
 		process.Form = BrokersLog
@@ -149,6 +150,11 @@ func (p Properties) AsOneProcess() ([]Process, error) {
 		process.Form = PropertiesFile
 		process.Lines = p.Lines
 		process.EncodingProblems = p.EncodingProblems
+		isSetting = anyKey
+	}
+
+	if err := p.escapeErr(isSetting); err != nil {
+		return nil, err
 	}
 	return []Process{process}, nil
 }
@@ -157,9 +163,15 @@ func (p Properties) AsOneProcess() ([]Process, error) {
 // or just before it. It doesn't match a comment.
 var damagedName = regexp.MustCompile(`^[^#]*?(?:\x{fffd}[\s#"'-]*KAFKA_|KAFKA_\w*\x{fffd})`)
 
+var errForeignLine = errors.New("it is neither a variable nor a comment. " +
+	"Remove the line, or save the whole file in one encoding")
+
 // checkVariablesAreDecoded returns an error if the encoding of text may hide a variable.
 func checkVariablesAreDecoded(text string) error {
 	for i, line := range strings.Split(text, "\n") {
+		if userfile.BeginsWithForeignWord(line) {
+			return fmt.Errorf("line %d: %w", i+1, errForeignLine)
+		}
 		if err := userfile.CheckValue(damagedName.FindString(line)); err != nil {
 			return fmt.Errorf("line %d: %w", i+1, err)
 		}

@@ -2,8 +2,8 @@ package config
 
 import (
 	"errors"
-	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 )
 
@@ -23,8 +23,10 @@ var (
 	// extraSettingsFlag finds the flags of docker run and kafka-server-start.sh that give more
 	// settings.
 	extraSettingsFlag = regexp.MustCompile(`--(?:env-file|override)\b`)
-	// mentionedVariable captures a variable's name at the start of a word, whatever follows it.
-	mentionedVariable = regexp.MustCompile(`(?:^|[\s"'])(KAFKA_\w+)`)
+	// spacedAssignment captures the variable in PowerShell's $env:KAFKA_BROKER_ID = "1".
+	spacedAssignment = regexp.MustCompile(`((?i:\$env:)\w+)\s*=\s*`)
+	// trailingComment matches a comment after a value. One with a quote may be the end of the value itself.
+	trailingComment = regexp.MustCompile(`\s#[^"']*$`)
 )
 
 // containerInLines reads the variables of a single container from text that is not structured,
@@ -43,12 +45,15 @@ func containerInLines(text string) ([]Process, error) {
 			firstExtraFlag = extraSettingsFlag.FindString(line)
 		}
 
+		line = trailingComment.ReplaceAllString(line, "")
+		line = spacedAssignment.ReplaceAllString(line, "$1=")
 		assignments := assignmentsIn(line)
-		if len(assignments) == 0 {
-			if name, found := settingVariableIn(line); found {
-				return nil, fmt.Errorf("line %d names %s, but kstate cannot read its value", i+1, name)
+		for _, name := range settingVariablesIn(line) {
+			if !slices.ContainsFunc(assignments, func(a assignment) bool { return a.name == name }) {
+				return nil, unreadVariableError(i+1, name)
 			}
 		}
+
 		for _, a := range assignments {
 			// A second, different broker ID means a second container.
 			isID := strings.HasSuffix(a.name, "_BROKER_ID") || strings.HasSuffix(a.name, "_NODE_ID")
@@ -89,16 +94,6 @@ func assignmentsIn(line string) []assignment {
 		assignments = append(assignments, assignment{name: name, value: variableValue(before, match[2])})
 	}
 	return assignments
-}
-
-// settingVariableIn returns the first Kafka variable that a line mentions, if it stands for a setting.
-func settingVariableIn(line string) (name string, found bool) {
-	match := mentionedVariable.FindStringSubmatch(line)
-	if match == nil {
-		return "", false
-	}
-	name = match[1]
-	return name, settingsFromVariables(map[string]string{name: ""}) != nil
 }
 
 var (

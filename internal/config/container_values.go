@@ -28,6 +28,9 @@ func (p *Process) decodeVariables() error {
 		}
 
 		written, err := parseSavedProperties([]byte(name + "=" + variables[name]))
+		if err == nil {
+			err = written.escapeErr(Knows)
+		}
 		if err != nil {
 			return fmt.Errorf("the variable for %s, %w", name, err)
 		}

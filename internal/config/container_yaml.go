@@ -60,8 +60,13 @@ func (s *yamlSearch) visit(n *yaml.Node, name string) {
 	}
 	s.seen[n.Content[0]] = true
 
-	if values := settingsFromVariables(variablesIn(n)); values != nil {
+	variables := variablesIn(n)
+	if values := settingsFromVariables(variables); values != nil {
 		s.found = append(s.found, Process{Name: name, Values: values})
+		s.refuseMentions(n, func(variable string) bool {
+			_, isRead := variables[variable]
+			return !isRead
+		})
 		return
 	}
 
@@ -105,13 +110,28 @@ func (s *yamlSearch) checkForExtraSettings(members map[string]yaml.Node, contain
 	}
 
 	for _, key := range commandKeys {
+		// Many commands export the broker's ID or its listeners, which change no verdict.
 		command := members[key]
+		s.refuseMentions(resolveAlias(&command), variableAffectsAnalysis)
+
 		commandAndWords := append([]*yaml.Node{&command}, resolveAlias(&command).Content...)
 		for _, node := range commandAndWords {
 			if flag := extraSettingsFlag.FindString(resolveAlias(node).Value); flag != "" {
 				s.err = extraSettingsError(container, flag)
 			}
 		}
+	}
+}
+
+// refuseMentions sets s.err if the text in n or below it names a variable for which isMissed is true.
+func (s *yamlSearch) refuseMentions(n *yaml.Node, isMissed func(variable string) bool) {
+	names := settingVariablesIn(n.Value)
+	if i := slices.IndexFunc(names, isMissed); i >= 0 {
+		s.err = unreadVariableError(n.Line, names[i])
+	}
+
+	for _, child := range n.Content {
+		s.refuseMentions(child, isMissed)
 	}
 }
 

@@ -29,6 +29,12 @@ func inUTF16(text string) string {
 	return saved
 }
 
+// betweenUTF16 returns a file in which ascii stands between a variable and the next line, both in UTF-16.
+func betweenUTF16(ascii, next string) string {
+	const markBytes = 2
+	return inUTF16("KAFKA_BROKER_ID=1\r\n") + ascii + inUTF16(next + "\r\n")[markBytes:]
+}
+
 func TestOtherEncodingIsHarmlessInUnusedText(t *testing.T) {
 	const variables = "KAFKA_BROKER_ID=1\nKAFKA_MIN_INSYNC_REPLICAS=2\n"
 	files := map[string]string{
@@ -57,6 +63,8 @@ func TestOtherEncodingNeverHidesSetting(t *testing.T) {
 		{"appended to a comment", inUTF16("broker.id=1\r\n# end") + "\nmin.insync.replicas=2\n", "in UTF-16"},
 		{"damaged key", "broker.id=1\nmin.insync.r\xe9plicas=2\n", "line 2: the name"},
 		{"appended variable", inUTF16("KAFKA_BROKER_ID=1\r\n") + "KAFKA_MIN_INSYNC_REPLICAS=2\n", "in UTF-16"},
+		{"between variables", betweenUTF16("KAFKA_MIN_INSYNC_REPLICAS=2\n", "KAFKA_LOG_DIRS=/a"), "line 2: it is neither"},
+		{"variable before a comment", betweenUTF16("KAFKA_MIN_INSYNC_REPLICAS=2\n", "# end"), "line 2: it is neither"},
 		{"damaged variable name", "KAFKA_BROKER_ID=1\nKAFKA_MIN_INSYNC_R\xc9PLICAS=2\n", "line 2: it has a character"},
 		{"damaged indentation", "KAFKA_BROKER_ID: 1\n\xa0KAFKA_MIN_INSYNC_REPLICAS: 2\n", "line 2: it has a character"},
 		{"damaged value", "KAFKA_BROKER_ID=1\nKAFKA_MIN_INSYNC_REPLICAS=2\xa0\n", "replicas: it has a character"},

@@ -1,7 +1,6 @@
 package config
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -27,8 +26,11 @@ func ReadProperties(r io.Reader) (map[string]string, error) {
 		return nil, err
 	}
 
-	p, err := parsePropertiesText(text)
-	return p.Values, cmp.Or(err, p.keyErr)
+	p := parsePropertiesText(text)
+	if err := p.escapeErr(anyKey); err != nil {
+		return nil, err
+	}
+	return p.Values, p.keyErr
 }
 
 // Properties holds the parsed contents of a properties file.
@@ -38,9 +40,10 @@ type Properties struct {
 	ContinuedLines   []ContinuedLine
 	EncodingProblems []EncodingProblem
 
-	// keyErr names the first line whose key isn't ASCII. It counts only if the file turns out to be a
-	// properties file, because other formats may have prompts.
-	keyErr error
+	// These count only if the file turns out to be a properties file. Other formats may have prompts, and
+	// their backslashes begin no escapes.
+	keyErr     error       // names the first line whose key isn't ASCII
+	badEscapes []badEscape // in the order of the file
 
 	brokenPaths map[string]bool // by setting; see hasBrokenPath
 
@@ -48,6 +51,25 @@ type Properties struct {
 	text  string
 	saved []byte // before decoding
 }
+
+// A badEscape is a line that Java would reject. Properties.Values has it as it was written.
+type badEscape struct {
+	key string
+	err error
+}
+
+// escapeErr returns the error of the first line with a bad escape whose key matters, or nil.
+func (p Properties) escapeErr(matters func(key string) bool) error {
+	for _, bad := range p.badEscapes {
+		if matters(bad.key) {
+			return bad.err
+		}
+	}
+	return nil
+}
+
+// anyKey is the argument of escapeErr for a file that Java reads.
+func anyKey(string) bool { return true }
 
 // A ContinuedLine is a line that looks like a setting but was parsed as a continuation of the previous
 // line. This happens when the previous line ends with a backslash, as a Windows path might.
@@ -58,7 +80,8 @@ type ContinuedLine struct {
 
 // ParseProperties is like ReadProperties but also records line numbers and any lines that are
 // probably mistakes (see ContinuedLines and EncodingProblems). It reads the file as ISO 8859-1, as
-// Kafka's brokers and tools do, unless a byte order mark says otherwise.
+// Kafka's brokers and tools do, unless a byte order mark says otherwise. The file may yet turn out to have
+// another format, so it is left to Processes and AsOneProcess to reject invalid lines.
 //
 // Java: java.util.Properties.load(InputStream).
 func ParseProperties(file userfile.Source) (Properties, error) {
@@ -75,13 +98,13 @@ func parseSavedProperties(saved []byte) (Properties, error) {
 		return Properties{}, err
 	}
 
-	p, err := parsePropertiesText(restorePasted(text))
+	p := parsePropertiesText(restorePasted(text))
 	p.saved = saved
 	p.EncodingProblems = findEncodingProblems(saved)
-	return p, err
+	return p, nil
 }
 
-func parsePropertiesText(text string) (Properties, error) {
+func parsePropertiesText(text string) Properties {
 	p := Properties{Values: map[string]string{}, Lines: map[string]int{}, brokenPaths: map[string]bool{}, text: text}
 	lines := strings.Split(text, "\n")
 	for i := 0; i < len(lines); i++ {
@@ -110,7 +133,8 @@ func parsePropertiesText(text string) (Properties, error) {
 
 		key, value, err := parseProperty(joined.String())
 		if err != nil {
-			return Properties{}, fmt.Errorf("line %d: %w", i+1, err)
+			key, value = splitProperty(joined.String())
+			p.badEscapes = append(p.badEscapes, badEscape{key: key, err: fmt.Errorf("line %d: %w", i+1, err)})
 		}
 		p.Values[key] = value
 		p.Lines[key] = firstLine
@@ -120,7 +144,7 @@ func parsePropertiesText(text string) (Properties, error) {
 			p.keyErr = fmt.Errorf("line %d: %w", firstLine, errForeignKey)
 		}
 	}
-	return p, nil
+	return p
 }
 
 // errForeignKey doesn't quote the key, because the line may be part of a password.

@@ -25,6 +25,22 @@ func CheckValue(value string) error {
 	return nil
 }
 
+// BeginsWithForeignWord reports whether a line has a letter that isn't ASCII before its first visible ASCII
+// character. No variable, setting or line of a Kafka tool begins that way, and neither does a prompt such as "❯".
+// So a parser can't account for that text, which may be prose as well as a line that it needs.
+func BeginsWithForeignWord(line string) bool {
+	for _, r := range line {
+		switch {
+		case unicode.IsSpace(r):
+		case r <= unicode.MaxASCII:
+			return false
+		case unicode.IsLetter(r):
+			return true
+		}
+	}
+	return false
+}
+
 // minAppendedRunes is the length from which endsInAppendedASCII takes a run for ASCII. In real Chinese, about
 // one character in three is two bytes of ASCII, so shorter runs occur by chance.
 const minAppendedRunes = 8
