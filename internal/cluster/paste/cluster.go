@@ -31,6 +31,7 @@ type cluster struct {
 
 	// Problems to report to the user.
 	conflicts    []string // partitions that appear more than once with different values
+	foreignLines []string // the numbers of the lines that may be prose in another script
 	skipped      []string // the first few pieces of input that were ignored
 	skippedCount int      // how many pieces were ignored in all
 }

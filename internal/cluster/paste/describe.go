@@ -30,6 +30,9 @@ var fieldNames = []string{
 	"Elr:", "LastKnownElr:", "MarkedForDeletion:", "State:",
 }
 
+// partitionFields lists the fields that every partition's entry has.
+var partitionFields = []string{"Partition:", "Leader:", "Replicas:", "Isr:"}
+
 // entryPhrases lists the fixed text that can still be recognized if a line break splits it.
 var entryPhrases = append([]string{
 	"Elr: N/A",
@@ -173,7 +176,15 @@ func (p *parser) beginEntries(line string, starts [][]int) {
 // skipIfCutOff reports the current line as skipped if text looks like a partition entry whose
 // beginning was cut off.
 func (p *parser) skipIfCutOff(text string) {
-	if strings.Contains(text, "Replicas:") && strings.Contains(text, "Isr:") {
+	const fewestFields = 2 // prose may quote a single one
+
+	fields := 0
+	for _, name := range partitionFields {
+		if strings.Contains(text, name) {
+			fields++
+		}
+	}
+	if fields >= fewestFields {
 		p.skipPartition(p.lineNumber)
 	}
 }

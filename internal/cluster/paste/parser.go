@@ -77,6 +77,7 @@ func (p *parser) addLine(line string) {
 	if err := checkDecoded(line, recognized); err != nil {
 		p.skip("part of line %d: %v", p.lineNumber, err)
 	}
+	p.accountForForeignText(line, recognized)
 	if recognized {
 		return
 	}

@@ -78,14 +78,17 @@ func (c *cluster) coverage() state.Paste {
 }
 
 // notes returns the messages for Result.Notes.
-func (c *cluster) notes() []string {
-	if c.conflicts == nil {
-		return nil
+func (c *cluster) notes() (notes []string) {
+	if c.conflicts != nil {
+		notes = append(notes, "the paste shows some partitions more than once, "+
+			"so kstate uses the last entry: "+text.FirstOf(c.conflicts, maxExamples, ", ")+
+			". If they were captured at the same time, one of the queried brokers has stale metadata")
 	}
-	note := "the paste shows some partitions more than once, " +
-		"so kstate uses the last entry: " + text.FirstOf(c.conflicts, maxExamples, ", ") +
-		". If they were captured at the same time, one of the queried brokers has stale metadata"
-	return []string{note}
+	if c.foreignLines != nil {
+		notes = append(notes, "kstate takes line "+text.FirstOf(c.foreignLines, maxExamples, ", ")+
+			" of the paste for prose. If a tool printed it, save the whole paste in one encoding")
+	}
+	return notes
 }
 
 // doubts returns the messages for Result.Doubts, given the partitions with truncated replica lists.

@@ -3,6 +3,7 @@ package paste
 import (
 	"fmt"
 	"regexp"
+	"strconv"
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/util/text"
@@ -32,6 +33,18 @@ func checkDecoded(line string, recognized bool) error {
 		return nil
 	}
 	return userfile.CheckValue(output)
+}
+
+// accountForForeignText names a line that begins with text that no tool prints. Alone, that is usually
+// prose. In front of a tool's line, it is more likely the remains of the line before.
+func (p *parser) accountForForeignText(line string, recognized bool) {
+	switch {
+	case !userfile.BeginsWithForeignWord(line):
+	case recognized:
+		p.skip("the beginning of line %d, which is no output of a tool", p.lineNumber)
+	default:
+		p.foreignLines = append(p.foreignLines, strconv.Itoa(p.lineNumber))
+	}
 }
 
 const undecodedTreeFormat = "the data of %s in the tree file has a character that could not be decoded. " +
