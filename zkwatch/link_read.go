@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"net"
-	"strconv"
 	"time"
 
 	"kstate/model"
@@ -96,29 +95,6 @@ func (l *link) readFrame() ([]byte, error) {
 	return body, nil
 }
 
-// closedCauses returns the usual reasons why a server closes a connection instead of granting a
-// session, the most likely first.
-func closedCauses(server string) string {
-	const (
-		ofZooKeeper = "no quorum, too many connections from this host (maxClientCnxns), or a port for TLS only"
-		lastResort  = "Without a quorum, --zookeeper-data reads its files"
-	)
-	if hasBrokerPort(server) {
-		return "This is probably a Kafka broker: pass the address in its zookeeper.connect, usually with port 2181. " +
-			"If it is ZooKeeper, it may have " + ofZooKeeper + ". " + lastResort
-	}
-	return "It may have " + ofZooKeeper + ". It may also be a Kafka broker, not ZooKeeper. " + lastResort
-}
-
-// hasBrokerPort reports whether an address has one of the ports that brokers usually listen on.
-func hasBrokerPort(server string) bool {
-	const firstPort, lastPort = 9092, 9096
-
-	_, text, _ := net.SplitHostPort(server)
-	port, _ := strconv.Atoi(text)
-	return port >= firstPort && port <= lastPort
-}
-
 // closeAfterReadError closes the link after a failed read, and returns an error that explains it.
 func (l *link) closeAfterReadError(err error) error {
 	l.mu.Lock()
@@ -145,9 +121,7 @@ func (l *link) closeAfterReadError(err error) error {
 			"This may be a hung or overloaded ZooKeeper, a Kafka broker, a stalled tunnel, or a port that does not use %s",
 			l.server, err, l.s.c.opt.transportName())
 	default:
-		err = fmt.Errorf("ZooKeeper %s closed the connection without an answer (%w). %s",
-			l.server, err, closedCauses(l.server))
-		return l.closeRejected(err)
+		return l.closeRejected(hangUpError(l.server, err))
 	}
 	l.close(err)
 	return err

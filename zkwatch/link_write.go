@@ -29,16 +29,25 @@ func (l *link) Write(p []byte) (int, error) {
 		if err := l.s.checkConnectRequest(p[lengthSize:]); err != nil {
 			return 0, err
 		}
-		if l.readOnly {
-			return len(p), l.writeLocked(withReadOnlyFlag(p))
-		}
-		return len(p), l.writeLocked(p)
+		l.writeConnectRequest(p)
+		return len(p), nil
 	}
 
 	if err := l.forward(p); err != nil {
 		return 0, err
 	}
 	return len(p), nil
+}
+
+// writeConnectRequest sends the first frame. The caller must hold l.writeMu.
+//
+// It ignores a failure. go-zookeeper reads next, which then fails too, and closeAfterReadError
+// explains why. Only that read can show a TLS alert that the server has sent before closing.
+func (l *link) writeConnectRequest(frame []byte) {
+	if l.readOnly {
+		frame = withReadOnlyFlag(frame)
+	}
+	_ = l.writeFrame(frame)
 }
 
 // withReadOnlyFlag returns a copy of a connect request that accepts a read-only session. The flag
@@ -64,7 +73,7 @@ func (l *link) forward(frame []byte) error {
 	}
 
 	if op == opPing {
-		_ = l.writeLocked(frame)
+		l.writeLocked(frame)
 		return nil
 	}
 
@@ -97,7 +106,7 @@ func (l *link) forward(frame []byte) error {
 	if req != nil {
 		req.markSent() // no later request can overtake it now
 	}
-	_ = l.writeLocked(frame)
+	l.writeLocked(frame)
 	return nil
 }
 
@@ -115,15 +124,18 @@ func withWatchFlag(frame []byte) []byte {
 
 // writeLocked writes a frame to the socket, and closes the link if the write fails. The caller must
 // hold l.writeMu.
-func (l *link) writeLocked(frame []byte) error {
+func (l *link) writeLocked(frame []byte) {
+	if err := l.writeFrame(frame); err != nil {
+		l.close(fmt.Errorf("cannot write to ZooKeeper %s: %w", l.server, err))
+	}
+}
+
+func (l *link) writeFrame(frame []byte) error {
 	if err := l.Conn.SetWriteDeadline(time.Now().Add(l.ioTimeout)); err != nil {
 		return err
 	}
-	if _, err := l.Conn.Write(frame); err != nil {
-		l.close(fmt.Errorf("cannot write to ZooKeeper %s: %w", l.server, err))
-		return err
-	}
-	return nil
+	_, err := l.Conn.Write(frame)
+	return err
 }
 
 // addPending registers a request that is about to be sent. It returns false if the link is closed.
@@ -176,6 +188,6 @@ func (l *link) sendLocked(op int32, body func(*encoder), done func(response)) bo
 		l.close(err)
 		return true
 	}
-	_ = l.writeLocked(frame)
+	l.writeLocked(frame)
 	return true
 }

@@ -208,24 +208,25 @@ func (c *Conn) dialSocket(ctx context.Context, network string, try *attempt) (ne
 	return c.startTLS(ctx, conn, try.server)
 }
 
-// dialFirst connects to the first address that accepts. If none does, it returns the first error.
+// dialFirst connects to the first address that accepts. If none does, it returns the first
+// error, unless a server has hung up, which tells more than one that is down.
 func (c *Conn) dialFirst(ctx context.Context, network string, addresses []string) (net.Conn, error) {
 	dial := c.opt.Dialer
 	if dial == nil {
 		dial = (&net.Dialer{}).DialContext
 	}
 
-	var firstErr error
+	var failure error
 	for _, address := range addresses {
 		conn, err := dial(ctx, network, address)
 		if err == nil {
 			return conn, nil
 		}
-		if firstErr == nil {
-			firstErr = err
+		if failure == nil || isHangUp(err) {
+			failure = err
 		}
 	}
-	return nil, firstErr
+	return nil, failure
 }
 
 // startTLS performs the TLS handshake on conn. If the handshake fails, it closes conn.

@@ -124,15 +124,7 @@ func (s *session) dial(network, address string, _ time.Duration) (net.Conn, erro
 
 	conn, err := s.c.dialSocket(s.ctx, network, &try)
 	if err != nil {
-		if alertErr := s.handleTLSAlert(try.server, err); alertErr != nil {
-			return nil, alertErr
-		}
-		err = fmt.Errorf("cannot connect to ZooKeeper %s: %w", try.server, err)
-		// A server that is down must not hide the reason why the others reject the login.
-		if s.c.State().Phase != AuthFailed {
-			s.c.recordError(err)
-		}
-		return nil, err
+		return nil, s.dialFailed(try.server, err)
 	}
 
 	// The session may have ended while we were dialing.
@@ -146,6 +138,26 @@ func (s *session) dial(network, address string, _ time.Duration) (net.Conn, erro
 		return nil, errSessionEnded
 	}
 	return l, nil
+}
+
+// dialFailed records that no connection to server could be opened, and returns an error that explains it.
+func (s *session) dialFailed(server string, err error) error {
+	if alertErr := s.handleTLSAlert(server, err); alertErr != nil {
+		return alertErr
+	}
+
+	if isHangUp(err) {
+		err = hangUpError(server, err)
+		s.c.route.recordRejection(server, err)
+	} else {
+		err = fmt.Errorf("cannot connect to ZooKeeper %s: %w", server, err)
+	}
+
+	// A server that is down must not hide the reason why the others reject the login.
+	if s.c.State().Phase != AuthFailed {
+		s.c.recordError(err)
+	}
+	return err
 }
 
 // checkConnectRequest returns an error unless go-zookeeper's connect request is for this session.

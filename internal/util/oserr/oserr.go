@@ -9,6 +9,8 @@ import (
 
 // Windows' error codes.
 const (
+	wsaeConnAborted       syscall.Errno = 10053
+	wsaeConnReset         syscall.Errno = 10054
 	wsaeConnRefused       syscall.Errno = 10061
 	errorBrokenPipe       syscall.Errno = 109
 	errorNoData           syscall.Errno = 232 // "the pipe is being closed"
@@ -19,6 +21,13 @@ const (
 // on the port.
 func IsRefused(err error) bool {
 	return errors.Is(err, syscall.ECONNREFUSED) || isOnWindows(err, wsaeConnRefused)
+}
+
+// IsReset reports whether err means that the peer has accepted a connection, and then dropped it. Even
+// connecting can fail that way.
+func IsReset(err error) bool {
+	return errors.Is(err, syscall.ECONNRESET) || errors.Is(err, syscall.EPIPE) ||
+		isOnWindows(err, wsaeConnReset, wsaeConnAborted)
 }
 
 // IsBrokenPipe reports whether err comes from writing to a pipe whose reader has exited.
