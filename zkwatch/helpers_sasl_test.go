@@ -22,6 +22,7 @@ type fakeSASL struct {
 	noTicket atomic.Bool // makes Begin fail, like Kerberos without a ticket
 }
 
+func (f *fakeSASL) User() string   { return "ann" }
 func (f *fakeSASL) String() string { return "ann (her file)" }
 
 func (f *fakeSASL) Begin(context.Context, string) (SASLExchange, error) {

@@ -22,6 +22,9 @@ type SASL interface {
 	// Begin prepares a login to host. It is called before connecting, so it may contact a KDC.
 	// If it fails and Options.SASLOptional is set, it is retried in the background.
 	Begin(ctx context.Context, host string) (SASLExchange, error)
+	// User returns the name that the login claims: a user name, or a Kerberos principal with its
+	// realm. It returns "" if that is unknown.
+	User() string
 	// String describes the identity and where it is configured. It must not reveal any secrets.
 	String() string
 }

@@ -8,7 +8,7 @@ import (
 	"kstate/model"
 )
 
-// A caller skips its checks of kstate's identity if WhoAmI returns none, so a failure must not look like that.
+// A caller has to infer kstate's identity if WhoAmI returns none, so a failure must not look like that.
 func TestWhoAmIIsEmptyOnlyIfServerLacksIt(t *testing.T) {
 	tests := []struct {
 		name     string

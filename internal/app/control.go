@@ -89,6 +89,8 @@ type controllerIdentity struct {
 	id           int32
 	clusterID    string
 	brokerConfig map[string]string // the static config, plus the dynamic config for this ID
+
+	loginWarnings []string // why ZooKeeper may know kstate under another identity than the brokers
 }
 
 // NewControl prepares kstate to control a real cluster. It checks that the cluster can use a

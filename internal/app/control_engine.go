@@ -44,7 +44,8 @@ func (e ownEngine) Terms() (notes, warnings []string, refusal error) {
 		notes = append(notes, fmt.Sprintf(unprotectedFormat, strings.Join(unprotected, ", ")))
 	}
 
-	warnings = slices.Concat(survey.warnings(e.conns.Self()), e.conns.ListenerWarnings(), known.warnings)
+	warnings = slices.Concat(
+		e.loginWarnings, survey.warnings(e.conns.Self()), e.conns.ListenerWarnings(), known.warnings)
 	return notes, warnings, e.checkBrokers(survey, brokerContact.hidesConfigs)
 }
 

@@ -3,8 +3,6 @@ package app
 import (
 	"context"
 	"fmt"
-	"slices"
-	"strings"
 
 	"kstate/engine"
 	"kstate/internal/cluster/source"
@@ -14,9 +12,6 @@ import (
 
 // Before kstate joins the controller election, it checks that the cluster can have a ZooKeeper-mode
 // controller, and that kstate can be that controller.
-
-const otherIdentityFormat = "the brokers could not change the znodes that kstate would create: ZooKeeper knows them as %s, and kstate as %s. " +
-	"Authenticate as they do, by passing their files with --properties and --jaas"
 
 // prepare checks the cluster, creates the chroot if it is missing, and chooses the controller's ID. It
 // also stores the settings that the brokers report. Its own connection is read-only.
@@ -49,7 +44,8 @@ func (c *Control) prepare(ctx context.Context) (identity controllerIdentity, err
 		return identity, err
 	}
 	if opt.SetACL {
-		if err := zr.refuseOtherIdentity(ctx); err != nil {
+		identity.loginWarnings, err = zr.checkLogin(ctx, opt)
+		if err != nil {
 			return identity, err
 		}
 	}
@@ -112,36 +108,6 @@ func (zr *znodeReader) refuseKRaft() error {
 // unstartable wraps the error for a znode so broken that Kafka's own controller could not start either.
 func unstartable(err error) error {
 	return fmt.Errorf("no controller can start on this tree: %w", err)
-}
-
-// refuseOtherIdentity returns an error if ZooKeeper knows kstate and the brokers under different
-// identities. A super user could still act as the controller, but would create znodes that the
-// brokers can't change. The ACL of a broker's registration shows the brokers' identities.
-func (zr *znodeReader) refuseOtherIdentity(ctx context.Context) error {
-	ids, err := zr.children(znode.BrokerIDsPath)
-	if err != nil {
-		return err
-	}
-	path := znode.BrokerIDsPath
-	if len(ids) > 0 {
-		path += "/" + ids[0]
-	}
-	brokers, err := zr.conn.Identities(ctx, path)
-	if err != nil {
-		return source.Unknown(err)
-	}
-	if len(brokers) == 0 {
-		return nil
-	}
-
-	own, err := zr.conn.WhoAmI(ctx)
-	if err != nil {
-		return source.Unknown(err)
-	}
-	if own == nil || slices.ContainsFunc(own, func(id string) bool { return slices.Contains(brokers, id) }) {
-		return nil
-	}
-	return fmt.Errorf(otherIdentityFormat, strings.Join(brokers, ", "), strings.Join(own, ", "))
 }
 
 // dynamicSettings returns the static configs, overridden by the dynamic configs for this ID and for

@@ -44,6 +44,7 @@ func TestLostConnectionKeepsLastKnownCluster(t *testing.T) {
 // ticketLogin is a SASL login that sends nothing, and fails once its ticket has expired.
 type ticketLogin struct{ expired atomic.Bool }
 
+func (l *ticketLogin) User() string                      { return "ann" }
 func (l *ticketLogin) String() string                    { return "ann" }
 func (l *ticketLogin) Refused() string                   { return "" }
 func (l *ticketLogin) Next([]byte) ([]byte, bool, error) { return nil, true, nil }

@@ -87,3 +87,13 @@ func TestControlMustLogInAsBrokersUser(t *testing.T) {
 	control := startControl(t, addr, "--override", "zookeeper.set.acl=true", "--zookeeper-digest", "kafka:secret")
 	control.AwaitStderr("listening on") // waits for this line on stderr
 }
+
+func TestTakeoverWarnsIfTheBrokersUserIsUnknown(t *testing.T) {
+	t.Parallel()
+	tree := &state.File{Znodes: []state.Znode{{Path: znode.BrokersPath}, {Path: znode.BrokerIDsPath}}}
+	_, addr := labtest.ServeTree(t, tree)
+
+	control := startControl(t, addr, "--override", "zookeeper.set.acl=true", "--zookeeper-digest", "ops:other")
+
+	control.AwaitStderr("WARNING: kstate cannot tell whether the brokers can change the znodes")
+}

@@ -62,6 +62,9 @@ func NewClient(login Login) *Client {
 // String describes the client's principal and its keytab or ticket cache.
 func (c *Client) String() string { return c.login.String() }
 
+// Principal returns the principal that the client logs in as. Its name is empty if that is unknown.
+func (c *Client) Principal() Principal { return c.login.effectivePrincipal() }
+
 // ticketFor returns a ticket for s, asking the KDC unless a cached one is still valid. If ctx ends
 // first, the error doesn't wrap ctx.Err, so that the caller doesn't blame its server for the delay.
 func (c *Client) ticketFor(ctx context.Context, s Service) (*ticket, error) {

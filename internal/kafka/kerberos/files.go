@@ -42,6 +42,17 @@ func (l Login) principal() Principal {
 	return p
 }
 
+// effectivePrincipal is like principal, but falls back on the one in the ticket cache.
+func (l Login) effectivePrincipal() Principal {
+	principal := l.principal()
+	if principal.Name == "" && l.UseCache {
+		if tgt, _ := l.readCache(); tgt != nil {
+			principal = tgt.client
+		}
+	}
+	return principal
+}
+
 // String describes the login's principal and its keytab or ticket cache.
 func (l Login) String() string {
 	var files []string
@@ -52,13 +63,7 @@ func (l Login) String() string {
 		files = append(files, "the keytab "+l.keytabName())
 	}
 
-	principal := l.principal()
-	if principal.Name == "" && l.UseCache {
-		if tgt, _ := l.readCache(); tgt != nil {
-			principal = tgt.client
-		}
-	}
-	return cmp.Or(principal.String(), "an unknown principal") + " with " + strings.Join(files, " or ")
+	return cmp.Or(l.effectivePrincipal().String(), "an unknown principal") + " with " + strings.Join(files, " or ")
 }
 
 func (l Login) keytabName() string {

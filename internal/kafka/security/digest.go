@@ -21,6 +21,8 @@ type digestLogin struct {
 	origin         string // the JAAS section that they came from, for messages
 }
 
+func (d digestLogin) User() string { return d.user }
+
 func (d digestLogin) String() string { return fmt.Sprintf("%s with DIGEST-MD5 (%s)", d.user, d.origin) }
 
 // GoString returns the same text as String, so that %#v doesn't print the password.

@@ -73,6 +73,8 @@ type zooKeeperGSSAPI struct {
 	origin  string
 }
 
+func (z *zooKeeperGSSAPI) User() string { return z.tickets.Principal().String() }
+
 func (z *zooKeeperGSSAPI) String() string { return fmt.Sprintf("%s (%s)", z.tickets, z.origin) }
 
 func (z *zooKeeperGSSAPI) Begin(ctx context.Context, host string) (zkwatch.SASLExchange, error) {
