@@ -86,11 +86,12 @@ func goesAheadUnattended(op *admin.Operation, opt *admin.RunOptions) bool {
 // finish reports how a change has ended, and marks its error with the reason and the exit code.
 // final is the last update on the change, or nil if there was none.
 func (c *changeReporter) finish(op *admin.Operation, final *admin.Progress, err error) error {
+	if errors.Is(err, admin.ErrBrokersUnchecked) {
+		return fmt.Errorf("%w\nIf the brokers serve their clients, go by the znodes alone:\n  %s",
+			err, commandWithoutQueries(c.inv))
+	}
 	if err != nil && op.Plan().Refused() != "" {
 		return source.Tag(errRefused, err)
-	}
-	if errors.Is(err, admin.ErrBrokersUnchecked) {
-		return fmt.Errorf("%w\nTo go by the znodes alone:\n  %s", err, commandWithoutQueries(c.inv))
 	}
 	if hasType[*source.UnknownError](err) {
 		err = c.explainUnknownOutcome(op, err)

@@ -63,6 +63,18 @@ func (s *Cluster) AwaitedHolders(t *model.Topic) map[int32][]int32 {
 		return nil
 	}
 
+	return s.holdersAmongReplicas(t, s.hasMissedDeletion)
+}
+
+// PossibleHolders is like AwaitedHolders, but supposes that every registered broker hangs.
+func (s *Cluster) PossibleHolders(t *model.Topic) map[int32][]int32 {
+	return s.holdersAmongReplicas(t, func(id int32, _ model.TopicPartition) bool { return s.IsRegistered(id) })
+}
+
+// holdersAmongReplicas returns the replicas that pass isHolder, for each partition that t's deletion may have reached.
+func (s *Cluster) holdersAmongReplicas(
+	t *model.Topic, isHolder func(int32, model.TopicPartition) bool,
+) map[int32][]int32 {
 	holders := map[int32][]int32{}
 	for n, p := range t.Partitions() {
 		tp := model.TP(t.Name, n)
@@ -70,7 +82,7 @@ func (s *Cluster) AwaitedHolders(t *model.Topic) map[int32][]int32 {
 			continue
 		}
 		for _, id := range p.Assignment.Replicas {
-			if s.hasMissedDeletion(id, tp) {
+			if isHolder(id, tp) {
 				holders[n] = append(holders[n], id)
 			}
 		}

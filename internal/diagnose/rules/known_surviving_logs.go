@@ -19,13 +19,15 @@ func (logs survivingLogs) isEmpty() bool { return len(logs.holders) == 0 }
 // findLogsToRescue returns the surviving logs of the topics whose deletion request was removed.
 // logsToRescue caches the result.
 func (c *knownCluster) findLogsToRescue() survivingLogs {
-	return c.survivingLogsOf(sortedKeys(c.halfDeletedTopics()))
+	return c.survivingLogsOf(sortedKeys(c.halfDeletedTopics()), c.znodes.AwaitedHolders)
 }
 
-// survivingLogsOf returns the surviving logs of the given topics.
-func (c *knownCluster) survivingLogsOf(topics []string) (logs survivingLogs) {
+// survivingLogsOf returns the surviving logs of the given topics. holdersOf lists a topic's holders by partition.
+func (c *knownCluster) survivingLogsOf(
+	topics []string, holdersOf func(*model.Topic) map[int32][]int32,
+) (logs survivingLogs) {
 	for _, topic := range topics {
-		holdersByPartition := c.znodes.AwaitedHolders(c.view.Topic(topic))
+		holdersByPartition := holdersOf(c.view.Topic(topic))
 		if len(holdersByPartition) == 0 {
 			continue
 		}
@@ -41,7 +43,8 @@ func (c *knownCluster) survivingLogsOf(topics []string) (logs survivingLogs) {
 }
 
 // holderSeemsRunning reports whether connections to a holder either succeed or time out, as they do
-// if its process hangs.
+// if its process hangs. One that wasn't queried counts as running.
 func (c *knownCluster) holderSeemsRunning(id int32) bool {
-	return c.answerOf(id).Contact != state.Unreachable || c.hungOrFirewalled(id)
+	answer := c.answerOf(id)
+	return answer == nil || answer.Contact != state.Unreachable || c.hungOrFirewalled(id)
 }

@@ -60,9 +60,15 @@ func (rp *remedyPlanner) destroysSurvivingLogs(p Plan, logs survivingLogs) bool 
 }
 
 // RescueRemedy returns the rescue of the given topics, with the usual precautions added. It returns false if
-// they have no holders, so that no rescue is needed to cancel their deletion.
+// they have no holders, so that no rescue is needed to cancel their deletion. Without the brokers' responses, it
+// supposes that every registered broker hangs.
 func (c *Checker) RescueRemedy(topics []string) (remedy finding.Remedy, needed bool) {
-	logs := c.survivingLogsOf(topics)
+	holdersOf := c.znodes.AwaitedHolders
+	if !c.answers().Asked() {
+		holdersOf = c.znodes.PossibleHolders
+	}
+
+	logs := c.survivingLogsOf(topics, holdersOf)
 	if logs.isEmpty() {
 		return finding.Remedy{}, false
 	}

@@ -62,3 +62,26 @@ func TestFirstRemedyKeepsTheLastCopyOfAHalfDeletedTopic(t *testing.T) {
 		})
 	}
 }
+
+// Broker a hangs before the deletion, and so has the last copy. Then the others stop responding too.
+func TestCancellationKeepsTheLastCopyIfNoBrokerResponds(t *testing.T) {
+	parallelUnlessHeavy(t)
+	lines := []string{
+		"m2=abc | freeze:a delete:0 freeze:b freeze:c cancel:0",
+		"m1=ab m2=cab | freeze:a delete:0 freeze:b freeze:c cancel:0",
+		"m2=abc | freeze:a delete:0 unreach:b unreach:c cancel:0",
+	}
+	var plans []drill.Plan
+	for _, line := range lines {
+		plans = append(plans, drilltest.MustParsePlan(t, line))
+	}
+	runner := newDrillRunner(drilltest.RunKstate)
+	runner.Site = drill.OnLab()
+
+	for i, result := range runner.Play(t, plans) {
+		if result.RecordsLost > 0 || len(result.Violations) > 0 {
+			t.Errorf("'%v' lost %d records, want 0; violations: %v\n%s",
+				plans[i], result.RecordsLost, result.Violations, result.Diary)
+		}
+	}
+}

@@ -60,17 +60,19 @@ func (d *draft) warnIfBrokerUnhealthy(cluster *state.Cluster, id int32) {
 	}
 }
 
-// ErrBrokersUnchecked is wrapped by the error of a change that needs the operator's confirmation,
-// because kstate couldn't query any broker.
-var ErrBrokersUnchecked = errors.New("the brokers could not be queried, so a hung one could become a leader")
+// ErrBrokersUnchecked is wrapped by the error of a change that kstate won't make, or not unattended,
+// because it couldn't query any broker.
+var ErrBrokersUnchecked = errors.New("the brokers could not be queried")
 
 // checkBrokersWereQueried returns an error if the plan chooses leaders or replicas although no broker has
 // responded. It allows other changes, because they may be needed to repair a cluster whose brokers all hang.
+// Cancelling a deletion has a stricter check, in cancel_unqueried.go.
 func (op *Operation) checkBrokersWereQueried() error {
 	reassignment := &op.plan.reassignment
 	choosesReplicas := len(reassignment.partitions) > 0 && !reassignment.onlyCancels
 	if (choosesReplicas || op.plan.changesLeaders()) && op.admin.Planner.allBrokerQueriesFailed() {
-		return source.Unknown(fmt.Errorf("nothing was written: %w", ErrBrokersUnchecked))
+		err := fmt.Errorf("nothing was written: %w, so a hung one could become a leader", ErrBrokersUnchecked)
+		return source.Unknown(err)
 	}
 	return nil
 }

@@ -36,6 +36,9 @@ func (p *Planner) CancelDeletion(topics ...string) (*Plan, error) {
 		}
 		remains = append(remains, left)
 	}
+	if d.refuseIfHostsAreUnqueried(topics, remains) {
+		return d.finish()
+	}
 	if rescue, needed := d.rescueOfLastCopies(topics); needed {
 		d.refuseInFavorOfRescue(rescue)
 		return d.finish()
@@ -75,6 +78,7 @@ func (d *draft) cancelDeletionOf(topic string) (remains topicRemains, foundDelet
 	remains = d.planRemainingISRs(topic, &assignment)
 	d.describeRemains(topic, remains)
 	if !request.Missing {
+		remains.hasRequest = true
 		d.delete(request)
 	}
 	return remains, true

@@ -26,6 +26,9 @@ type topicRemains struct {
 
 	emptyPartitions []model.TopicPartition // partitions whose records no replica is known to have
 	candidates      []int32                // the brokers among which the operator has to elect leaders, in sorted order
+
+	hosts      []int32 // the brokers that have a replica, in sorted order
+	hasRequest bool    // the topic's znode in /admin/delete_topics still exists
 }
 
 // planRemainingISRs plans the new ISRs of a topic's partitions, and returns what is left of them.
@@ -40,6 +43,8 @@ func (d *draft) planRemainingISRs(topic string, assignment *znode.TopicAssignmen
 	for i, stateZnode := range d.getAll(statePaths...) {
 		partition := &assignment.Partitions[i]
 		tp := model.TP(topic, partition.Partition)
+		remains.hosts = model.SortedUnion(remains.hosts, partition.Replicas)
+
 		switch cancellation := d.planRemainingISR(tp, partition.Replicas, stateZnode, live); {
 		case !cancellation.Begun: // the deletion has not reached the partition
 			remains.unchangedCount++

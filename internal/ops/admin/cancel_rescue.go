@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/audit"
 	"kstate/model/finding"
 )
@@ -16,24 +17,32 @@ func (d *draft) rescueOfLastCopies(topics []string) (rescue finding.Remedy, need
 		return finding.Remedy{}, false
 	}
 
-	cluster := d.planner.queriedCluster
+	return rescueIn(d.planner.queriedSnapshot, d.planner.queriedCluster, topics)
+}
+
+// rescueIn is like audit.Rescue, but skips the topics that are newer than the snapshot.
+func rescueIn(snap *state.Snapshot, cluster *state.Cluster, topics []string) (rescue finding.Remedy, needed bool) {
 	knownTopics := slices.DeleteFunc(slices.Clone(topics), func(topic string) bool {
 		return !cluster.View().KnowsTopic(topic)
 	})
-	return audit.Rescue(d.planner.queriedSnapshot, cluster, knownTopics)
+	return audit.Rescue(snap, cluster, knownTopics)
 }
 
 // refuseInFavorOfRescue refuses the plan, and describes the rescue instead of the cancellation.
 func (d *draft) refuseInFavorOfRescue(rescue finding.Remedy) {
+	d.refuseToKeepLastCopy("a broker that is hung or cut off from the controller may have the last copy, " +
+		"which cancelling now would lose. To keep it, follow the steps in the plan's notes")
+	d.addRescueNotes(rescue)
+}
+
+// refuseToKeepLastCopy refuses a cancellation that could lose the last copy of a partition.
+func (d *draft) refuseToKeepLastCopy(why string) {
 	// The warnings and expected results so far describe a cancellation that won't happen.
 	d.plan.Warnings = nil
 	d.plan.Expect = nil
-	d.addRescueNotes(rescue)
 
 	const precondition = "every live broker has deleted its logs, or can keep them"
-	d.refuse(precondition,
-		"a broker that is hung or cut off from the controller may have the last copy, "+
-			"which cancelling now would lose. To keep it, follow the steps in the plan's notes")
+	d.refuse(precondition, "%s", why)
 }
 
 // addRescueNotes lists the steps and side effects of a rescue. One of its steps is the cancellation itself.

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/leaders"
 	"kstate/model/command"
@@ -45,8 +46,8 @@ func (op *Operation) Run(opt RunOptions) (*Progress, error) {
 	if err := opt.Show(op.Plan()); err != nil {
 		return nil, err
 	}
-	if why := op.plan.Refused(); why != "" {
-		return nil, fmt.Errorf("cannot %s: %s", op.plan.What, why)
+	if op.plan.Refused() != "" {
+		return nil, op.plan.refusalError()
 	}
 	if opt.DryRun {
 		return op.finishDryRun(&opt)
@@ -71,6 +72,15 @@ func (op *Operation) Run(opt RunOptions) (*Progress, error) {
 		return op.newBatchRun(op.admin.Ctx, opt).run()
 	}
 	return op.sendAndFollow(&opt)
+}
+
+// refusalError returns Run's error for a plan that is refused.
+func (p *Plan) refusalError() error {
+	err := fmt.Errorf("cannot %s: %s", p.What, p.Refused())
+	if p.needsBrokerResponses {
+		return source.Unknown(source.Tag(ErrBrokersUnchecked, err))
+	}
+	return err
 }
 
 // finishDryRun is the rest of Run for a dry run. A shortfall matters more than unfinished earlier work.

@@ -42,6 +42,8 @@ type Plan struct {
 	// changeNeedingRequest is set if the plan was refused only because no znode can express the change. It is
 	// a phrase such as "an unclean election".
 	changeNeedingRequest string
+	// needsBrokerResponses is set if the plan was refused only because no broker could be queried.
+	needsBrokerResponses bool
 
 	// Details that only some kinds of change need.
 	failover     failoverDetails

@@ -65,6 +65,10 @@ func (op *Operation) recheck() error {
 		return fmt.Errorf("nothing was written because the plan could not be checked again: %w", err)
 	}
 
+	if fresh.needsBrokerResponses {
+		return fresh.refusalError()
+	}
+
 	confirmed := op.plan
 	expected := skipEndedMoves(confirmed, fresh)
 	if difference := whatChanged(expected, fresh); difference != "" {

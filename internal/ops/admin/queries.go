@@ -24,7 +24,12 @@ type queryResult struct {
 	queriedSnapshot  *state.Snapshot // the snapshot from which queried was decoded
 	maybeHalfDeleted []string        // the topics that may be half deleted; set even if no broker responds
 	queryFailure     probe.Failure   // why some responses are missing
+	failedSnapshot   *state.Snapshot // what the brokers were queried about; set only if none has told anything
 }
+
+// heardFromNoBroker reports whether the brokers were queried, and none has told kstate anything. That includes a
+// lone broker that is silent, which counts as hung rather than as a failed query.
+func (r queryResult) heardFromNoBroker() bool { return r.failedSnapshot != nil }
 
 // omitsTopics reports whether the responses cover only some of the topics.
 func (r queryResult) omitsTopics() bool {
@@ -97,6 +102,7 @@ func (a *Administrator) queryLiveBrokers(extent source.Extent) (queryResult, err
 	result := queryResult{maybeHalfDeleted: state.DoubtfulOutages(znodes, cluster)}
 	if queryErr != nil {
 		result.queryFailure = probe.FailureOf(responses, queryErr)
+		result.failedSnapshot = znodes
 	}
 	return result, a.Ctx.Err()
 }
@@ -111,6 +117,9 @@ func decodeQueryResult(ctx context.Context, snap *state.Snapshot) queryResult {
 	result := queryResult{
 		queryFailure:     probe.FailureOf(snap.Brokers, nil),
 		maybeHalfDeleted: state.DoubtfulOutages(snap, cluster),
+	}
+	if !snap.Brokers.Informative() {
+		result.failedSnapshot = snap
 	}
 	if snap.Brokers.Fruitless() { // the queries have shown nothing at all
 		return result

@@ -38,7 +38,6 @@ func (r *round) cancelDeletion(topic string) {
 	}
 	partitions := r.partitionsWithRecords(topic)
 	before := r.locateRecords(partitions, state)
-	anyResponds := slices.ContainsFunc(state.live, r.isResponsive)
 
 	epoch := r.controllerEpoch()
 	if toKill := brokersToKill(r.runCancel(topic)); toKill != nil {
@@ -54,11 +53,6 @@ func (r *round) cancelDeletion(topic string) {
 
 	after := r.locateRecords(partitions, state)
 	lost := len(before.onAnyDisk.minus(after.onAnyDisk)) + len(after.missingOnLeader.minus(before.missingOnLeader))
-	if !anyResponds {
-		r.excuses.add(nobodyResponds)
-		maps.Copy(r.saved, before.onAnyDisk) // the plan has warned that a hung broker may have the records
-		return
-	}
 	r.expect(RecordsKept, lost == 0, "cancelling the deletion of %s has lost %d records that a disk had", topic, lost)
 }
 
@@ -85,10 +79,12 @@ func (r *round) runCancel(topic string) commandResult {
 
 var killStep = regexp.MustCompile(`kill -9 brokers? (\d(?:(?:,| and| ) ?\d)*)`)
 
-// brokersToKill returns the brokers that a refused command says to kill first.
+// brokersToKill returns the brokers that a refused command says to kill first. If kstate could query no broker,
+// that applies only if they serve nobody. It does here, because no fault of the drill affects kstate alone.
 func brokersToKill(result commandResult) (ids []int32) {
 	match := killStep.FindStringSubmatch(result.String())
-	if result.code != exitError || match == nil {
+	isRefused := result.code == exitError || result.code == exitUnknown
+	if !isRefused || match == nil {
 		return nil
 	}
 	for _, char := range match[1] {

@@ -14,10 +14,11 @@ import (
 
 // The exit codes of kstate that the oracles distinguish.
 const (
-	exitOK    = 0
-	exitError = 1
-	exitFound = 2 // the command worked and found a problem
-	exitUsage = 64
+	exitOK      = 0
+	exitError   = 1
+	exitFound   = 2 // the command worked and found a problem
+	exitUnknown = 3
+	exitUsage   = 64
 )
 
 // A commandResult is the outcome of running kstate once.
