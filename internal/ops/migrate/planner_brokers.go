@@ -47,14 +47,51 @@ func (p planner) startDownBrokers(mode Mode) Steps {
 	// A broker that may only be out of this host's reach must not be killed unseen.
 	doubtful := slices.DeleteFunc(slices.Clone(down), func(id int32) bool { return !p.mayBeOutOfReach(id) })
 	if dead := model.Without(down, doubtful); len(dead) > 0 {
-		return startBrokers(dead, mode).adding("Stop no other until then. " +
-			"If a broker hangs, end it with kill -9 first. If it is gone for good, replace it with an empty one")
+		return startBrokers(dead, mode).
+			adding("Stop no other until then. If a broker hangs, end it with kill -9 first").
+			adding(p.replacementAdvice(dead))
 	}
 
 	look := inspect("see whether another host gets an answer from %s, and if so, run kstate there",
 		model.NameBrokers(doubtful))
 	revive := append(killBrokers(doubtful), startBrokers(doubtful, mode)...)
 	return append(look, revive.onlyIf(IfUnresponsive)...)
+}
+
+// replacementAdvice says what to do if one of the given brokers is gone for good, and what that loses.
+func (p planner) replacementAdvice(ids []int32) string {
+	// A broker that was formatted would not start after a rollback.
+	advice := "If it is gone for good, start an empty, unformatted one with its id in ZooKeeper mode"
+	if p.status.seemsFinalized() {
+		advice = "If it is gone for good, format and start an empty one with its id"
+	}
+
+	count, example := p.countPartitions(func(_ string, partition *model.Partition) bool {
+		return partition.Leadership != nil && len(model.Without(partition.Leadership.ISR, ids)) == 0
+	})
+	if count > 0 {
+		advice += fmt.Sprintf(" (DATA LOSS: no other broker is in sync for %s, such as %s)",
+			text.Plural(count, "partition"), example)
+	}
+	return advice
+}
+
+// countPartitions counts the partitions that match, and returns the first of them.
+func (p planner) countPartitions(
+	matches func(topic string, partition *model.Partition) bool,
+) (count int, first model.TopicPartition) {
+	for topic := range p.Cluster.View().Topics() {
+		for number, partition := range topic.Partitions() {
+			if !matches(topic.Name, partition) {
+				continue
+			}
+			if count == 0 {
+				first = model.TopicPartition{Topic: topic.Name, Partition: number}
+			}
+			count++
+		}
+	}
+	return count, first
 }
 
 // mayBeOutOfReach reports whether a broker that doesn't respond may be working nevertheless.
@@ -140,24 +177,14 @@ func (p planner) partitionsWithoutSpare(ids []int32) (count int, example model.T
 	reported := p.reportedMinISR()
 	isRestarted := func(id int32) bool { return slices.Contains(ids, id) }
 
-	for topic := range p.Cluster.View().Topics() {
-		for number, partition := range topic.Partitions() {
-			minISR, known := settings.Setting(topic.Name, partition.Leader())
-			if !known {
-				minISR = max(minISR, reported)
-			}
-
-			replicas := partition.Assignment.Replicas
-			if len(replicas) > minISR || !slices.ContainsFunc(replicas, isRestarted) {
-				continue
-			}
-			if count == 0 {
-				example = model.TopicPartition{Topic: topic.Name, Partition: number}
-			}
-			count++
+	return p.countPartitions(func(topic string, partition *model.Partition) bool {
+		minISR, known := settings.Setting(topic, partition.Leader())
+		if !known {
+			minISR = max(minISR, reported)
 		}
-	}
-	return count, example
+		replicas := partition.Assignment.Replicas
+		return len(replicas) <= minISR && slices.ContainsFunc(replicas, isRestarted)
+	})
 }
 
 // moveBroker returns the steps towards restarting a broker in another mode, in dual-write.

@@ -40,7 +40,7 @@ func (p planner) rollBack() Steps {
 	case p.dualWriting && len(p.brokers(Down)) > 0:
 		return p.startDownBrokers(HybridMode)
 	case p.LacksZooKeeperLogin:
-		return inspect("but only with the brokers' ZooKeeper login, which kstate lacks: " +
+		return inspect("the rollback works only with the brokers' ZooKeeper login, which kstate lacks: " +
 			"pass --jaas or their certificate, and ask again")
 	}
 	return p.resetZnodes()

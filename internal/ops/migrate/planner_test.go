@@ -359,6 +359,24 @@ func TestPlannerNamesCostOfRestartWithoutSpareReplica(t *testing.T) {
 	}
 }
 
+func TestPlannerNamesLossOfReplacingLastInSyncReplica(t *testing.T) {
+	for isr, wantLoss := range map[string]bool{"[1]": true, "[2]": false} {
+		seen := healthyDualWrite().withBrokerModes(Down, HybridMode).observation()
+		seen.Cluster.Apply(model.Znode{
+			Path: "/brokers/topics/t",
+			Data: []byte(`{"version":3,"partitions":{"0":[1,2]},"topic_id":"fkLVZOomBwqA2buCC5ZTsA"}`),
+		})
+		seen.Cluster.Apply(model.Znode{
+			Path: "/brokers/topics/t/partitions/0/state",
+			Data: []byte(`{"controller_epoch":7,"leader":-1,"version":1,"leader_epoch":3,"isr":` + isr + `}`),
+		})
+
+		if next := StatusOf(seen).Next.String(); strings.Contains(next, "DATA LOSS") != wantLoss {
+			t.Errorf("ISR %s: got %q, want a loss: %t", isr, next, wantLoss)
+		}
+	}
+}
+
 func TestSkippedCopyStaysUntilDisproved(t *testing.T) {
 	stopped := afterLastWrite(NoAnswer)
 	claimedWithOtherLog := stopped
