@@ -1,6 +1,7 @@
 package migrate
 
 import (
+	"fmt"
 	"maps"
 	"reflect"
 	"slices"
@@ -12,6 +13,7 @@ import (
 	"kstate/internal/kafka/client"
 	"kstate/internal/kafka/security"
 	"kstate/internal/testkit/system"
+	"kstate/model"
 )
 
 // Broker 1 has the migration flag, broker 2 runs in KRaft mode and broker 3 is down. Given only broker
@@ -64,11 +66,54 @@ func TestAskBrokersAndQuorum(t *testing.T) {
 	}
 }
 
+// A broker that has restarted without a controller lists no brokers, not even itself.
+func TestAskBrokersFindsRegisteredBrokersThatNoneLists(t *testing.T) {
+	startUnreached := func() string {
+		return startFakeNode(t, func(_ kmsg.Request, resp kmsg.Response) {
+			if resp, ok := resp.(*kmsg.ApiVersionsResponse); ok {
+				advertiseAPIs(resp, kmsg.ApiVersions, kmsg.Metadata)
+				resp.ZkMigrationReady = true
+			}
+		})
+	}
+	addresses := []string{startUnreached(), startUnreached()}
+	var registered []model.Broker
+	for _, b := range brokersAt(addresses...) {
+		registered = append(registered, model.Broker{ID: b.NodeID, Endpoints: []model.Endpoint{
+			{Listener: "INTERNAL", Host: b.Host, Port: brokersAt(system.ClosedAddress(t))[0].Port},
+			{Listener: "CLIENT", Host: b.Host, Port: b.Port},
+		}})
+	}
+
+	nodes, err := AskBrokers(t.Context(), newPlaintextClient(t, addresses[1]), registered)
+
+	if err != nil || len(nodes) != 2 || nodes[1].Mode != HybridMode || nodes[2].Mode != HybridMode {
+		t.Errorf("got %v, %v; want brokers 1 and 2 in hybrid mode", nodes, err)
+	}
+}
+
+// Controllers with a new log can shut down every broker. Only the controllers then show the danger.
+func TestControllersAreAskedAlthoughNoBrokerResponds(t *testing.T) {
+	brokers := newPlaintextClient(t, system.ClosedAddress(t))
+	seen := afterLastWrite(NoAnswer).observation()
+	inputs := queryInputsOf(seen.Cluster)
+
+	err := observeNodesWith(t.Context(), brokers, &seen, inputs)
+	checkContains(t, fmt.Sprint(err), "start nothing yet: add --properties")
+
+	inputs.fileSettings = map[string]string{votersSetting: "3000@" + startLoneController(t, new(atomic.Bool))}
+	if err := observeNodesWith(t.Context(), brokers, &seen, inputs); err != nil {
+		t.Fatal(err)
+	}
+	if status := StatusOf(seen); !slices.Contains(status.Dangers, CopySkipped) || status.Next[0].Action != StopControllers {
+		t.Errorf("got dangers %v and %q, want %s and a stop of the controller", status.Dangers, status.Next, CopySkipped)
+	}
+}
+
 // startLoneController starts a fake active controller 3000. Its metadata log records the copy while
 // copied is true.
 func startLoneController(t *testing.T, copied *atomic.Bool) (address string) {
-	const statePreMigration = 2
-	logBeforeCopy := slices.Concat(migrationStateBatch(0, statePreMigration), noOpBatch(1))
+	logBeforeCopy := slices.Concat(migrationStateBatch(0, stateAwaitingCopy), noOpBatch(1))
 	logAfterCopy := slices.Concat(logBeforeCopy, migrationStateBatch(2, stateCopied))
 
 	return startFakeNode(t, func(_ kmsg.Request, resp kmsg.Response) {
