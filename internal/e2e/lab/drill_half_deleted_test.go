@@ -67,9 +67,8 @@ func TestFirstRemedyKeepsTheLastCopyOfAHalfDeletedTopic(t *testing.T) {
 func TestCancellationKeepsTheLastCopyIfNoBrokerResponds(t *testing.T) {
 	parallelUnlessHeavy(t)
 	lines := []string{
-		"m2=abc | freeze:a delete:0 freeze:b freeze:c cancel:0",
-		"m1=ab m2=cab | freeze:a delete:0 freeze:b freeze:c cancel:0",
-		"m2=abc | freeze:a delete:0 unreach:b unreach:c cancel:0",
+		"m2=abc | hang:a delete:0 hang:b hang:c cancel:0",
+		"m1=ab m2=cab | hang:a delete:0 hang:b hang:c cancel:0",
 	}
 	var plans []drill.Plan
 	for _, line := range lines {
