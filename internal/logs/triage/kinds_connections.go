@@ -79,7 +79,7 @@ var zooKeeperProblems = []*problemKind{
 	{
 		phrases: []string{"Timed out waiting for connection while in state", "Unable to connect to zookeeper server", "Could not establish session with zookeeper"},
 		title:   "{broker} gave up connecting to ZooKeeper",
-		cause:   "no server in zookeeper.connect answered within zookeeper.connection.timeout.ms: they are down, have no quorum, or cannot be reached",
+		cause:   "no server in zookeeper.connect answered within zookeeper.connection.timeout.ms: they are down, have no quorum, cannot be reached, allow this host no more connections (maxClientCnxns), or require TLS",
 		next: "check zookeeper.connect, and query each server from the broker's machine (echo srvr | nc HOST 2181); then " +
 			"start the broker",
 		severity: finding.SeverityError,
@@ -92,7 +92,7 @@ var zooKeeperProblems = []*problemKind{
 			"KeeperErrorCode = ConnectionLoss", "Unable to canonicalize address", "Socket error occurred: ",
 		},
 		title:    "{broker} lost or could not open a connection to ZooKeeper",
-		cause:    "a ZooKeeper server was down or restarting, had no quorum, or could not be reached; the broker tries the next one",
+		cause:    "a ZooKeeper server was down or restarting, had no quorum, could not be reached, allowed this host no more connections (maxClientCnxns), or required TLS; the broker tries the next one",
 		next:     "check zookeeper.connect, and query each server from the broker's machine (echo srvr | nc HOST 2181)",
 		quoted:   true,
 		severity: finding.SeverityWarning,
