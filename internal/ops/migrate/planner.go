@@ -29,7 +29,7 @@ func (p planner) next() Steps {
 		return p.whileStalledBeforeTakeover()
 	case len(p.brokers(KRaftMode)) > 0 && p.owner == ownedByBrokerOrNobody:
 		return p.recallKRaftBrokers()
-	case p.has(MigrationLeftBehind), p.has(StateEpochAbove) && !p.kraftOwnsController():
+	case p.mustRemoveMigrationZnode(), p.has(StateEpochAbove) && !p.kraftOwnsController():
 		return p.resetZnodes()
 	case !p.status.nodes.brokersQueried:
 		return p.withoutBrokers()
@@ -44,6 +44,12 @@ func (p planner) next() Steps {
 }
 
 func (p planner) has(d Danger) bool { return slices.Contains(p.status.Dangers, d) }
+
+// mustRemoveMigrationZnode reports whether /migration would ruin a migration that has yet to begin.
+func (p planner) mustRemoveMigrationZnode() bool {
+	isMalformed := p.znodesUnclear && p.deniedPath == "" && p.owner == ownedByBrokerOrNobody
+	return isMalformed || p.has(MigrationLeftBehind)
+}
 
 // withoutBrokers returns the next step if only the znodes are known, which justifies no step on a server.
 func (p planner) withoutBrokers() Steps {

@@ -69,13 +69,13 @@ func (p planner) resetZnodes() Steps {
 
 func (p planner) runMigrateBack() Steps {
 	command := []string{"kstate", "migrate", "back"}
-	onlyLeftBehind := p.has(MigrationLeftBehind) && !p.has(StateEpochAbove)
-	if onlyLeftBehind {
+	onlyCleansUp := p.mustRemoveMigrationZnode() && !p.has(StateEpochAbove)
+	if onlyCleansUp {
 		command = append(command, "--clean")
 	}
 
 	what := "run " + strings.Join(command, " ")
-	if !onlyLeftBehind && !p.status.nodes.brokersQueried {
+	if !onlyCleansUp && !p.status.nodes.brokersQueried {
 		what += " with --bootstrap-server"
 	}
 	return Steps{{Action: ResetZnodes, Command: command, Text: what}}

@@ -377,6 +377,12 @@ func TestPlannerNamesLossOfReplacingLastInSyncReplica(t *testing.T) {
 	}
 }
 
+func TestPlannerRemovesMalformedMigrationZnode(t *testing.T) {
+	seen := moment{owner: zkController, migration: "{", modes: bothHybrid, contact: Answered}.observation()
+
+	checkContains(t, StatusOf(seen).Next.String(), "the active one last. Then run kstate migrate back --clean")
+}
+
 func TestSkippedCopyStaysUntilDisproved(t *testing.T) {
 	stopped := afterLastWrite(NoAnswer)
 	claimedWithOtherLog := stopped
