@@ -18,7 +18,7 @@ import (
 
 // A slip is an ordinary mistake or fault in a migration, after which an operator follows kstate to a goal.
 type slip struct {
-	name        string
+	name        string // without a comma, which would split the brokers' log.dirs
 	controllers int32
 	make        func(o *operator) // starts the brokers and the producer, and makes the mistake
 	goal        goal
@@ -76,7 +76,13 @@ var slips = []slip{
 		follows: []migrate.Action{migrate.StopControllers, migrate.ResetZnodes},
 	},
 	{
-		name: "formatted in dual-write, and brokers restarted", controllers: 3, goal: rollBackFully,
+		// A lone controller has epoch 1 again, so the brokers fetch its new log and shut down.
+		name: "brokers shut down by a format in dual-write", controllers: 1, goal: rollBackFully,
+		make:    formatInDualWrite,
+		follows: []migrate.Action{migrate.StopControllers, migrate.KillBrokers, migrate.StartBrokers, migrate.ResetZnodes},
+	},
+	{
+		name: "brokers restarted after a format in dual-write", controllers: 3, goal: rollBackFully,
 		make:    restartBrokersAfterFormat,
 		follows: []migrate.Action{migrate.StopControllers, migrate.ResetZnodes},
 	},
