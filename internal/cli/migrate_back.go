@@ -13,7 +13,7 @@ func migrateBackCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "back",
 		Short: "Roll back a KRaft migration so that a broker is the controller again",
-		Long: `First restart each KRaft broker in ZooKeeper mode with zookeeper.metadata.migration.enable=true. Then stop all KRaft controllers. The command refuses to run until you have done so. It needs --bootstrap-server to find the controllers and check that they have stopped. If no broker can be reached, pass --accept-data-loss instead, which skips that check.
+		Long: `The command refuses to run while a KRaft controller or a broker in KRaft mode is running, and then names the steps that come first. kstate migrate status shows them too, under "Go back". It needs --bootstrap-server to find the controllers and check that they have stopped. If no broker can be reached, pass --accept-data-loss instead, which skips that check.
 
 In a single transaction, kstate deletes /controller and /migration and sets the controller epoch higher than any epoch in use. Without the higher epoch, some partitions would reject acks=all writes after the next failure (KAFKA-20488).` + planAndConfirmHelp,
 		Annotations: changeExits.annotations(),

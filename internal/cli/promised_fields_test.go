@@ -130,6 +130,10 @@ func metricNames(t *testing.T) (facts []string) {
 // migrationFields covers the optional fields that need KRaft controllers or config files to appear. The
 // values mean nothing: they only have to be set, so that JSON doesn't omit them.
 func migrationFields(t *testing.T) []string {
+	steps := migrate.Steps{{
+		If: []migrate.Condition{"a"}, Nodes: []int32{1}, Mode: "a", Protocol: "a", Command: []string{"a"},
+		Interrupts: 1, Seconds: 1,
+	}}
 	report := migrate.Report{
 		Begun:     true,
 		DualWrite: true,
@@ -141,7 +145,8 @@ func migrationFields(t *testing.T) []string {
 		WaitsFor:         []string{"1"},
 		Since:            1,
 		DeletesInSeconds: new(int64(1)),
-		Back:             migrate.Verdict{Safe: new(false), Unknown: true, Note: "a"},
+		Back:             migrate.Verdict{Safe: new(false), Unknown: true, Note: "a", Steps: steps},
+		Next:             steps,
 		Controllers:      migrate.Controllers{{Flag: new(true), Problem: "a"}},
 	}
 
