@@ -123,6 +123,7 @@ func tryNeedlessElection(pane *clitest.Pane) {
 func moveController(pane *clitest.Pane, cluster *labtest.Lab) {
 	oldEpoch := cluster.Frame().Controller.Epoch
 
+	pane.StopTyping()
 	press(pane, "M").waitFor("Confirm", "move the controller", "y apply")
 	press(pane, "y").waitFor("is the controller again, epoch")
 

@@ -42,8 +42,9 @@ func TestUncleanElectionUsesQueriedBrokers(t *testing.T) {
 	pane.LeaveDialogs()
 
 	// Start querying, and plan the election again.
+	press(pane, "a").waitFor("querying brokers")
+	pane.StopTyping()
 	pane.PressAndAwait([][]string{
-		{"a", "querying brokers"},
 		{"V", "Elect leaders"},
 		{"3", "clicks-0 will lose records", "p plan"},
 		{"p", "the brokers that kstate is querying", "To confirm, type clicks-0"},

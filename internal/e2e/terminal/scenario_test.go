@@ -30,6 +30,7 @@ func TestScenarioCanBePlayedToItsGoal(t *testing.T) {
 			pane.LeaveDialogs()
 
 			// Arm the first fault in the list, which is BADVERSION for the next write, and continue.
+			pane.StopTyping()
 			pane.AnswerDialog("F", "Faults", "y")
 			waitForText(pane, "faults: 1")
 			pane.Keys("Space")

@@ -2,6 +2,7 @@ package clitest
 
 import (
 	"fmt"
+	"time"
 
 	"kstate/internal/testkit/wait"
 )
@@ -37,6 +38,14 @@ func (p *Pane) awaitStatus(what string, holds func(dashboardStatus) bool) dashbo
 func (p *Pane) awaitKeysHandled() dashboardStatus {
 	p.T.Helper()
 	return p.awaitStatus("the keys are handled", func(dashboardStatus) bool { return true })
+}
+
+// StopTyping waits until the next letter no longer counts as part of a word with the keys before it. The dashboard
+// takes two commands within a second for a typed name, and then accepts no answer.
+func (p *Pane) StopTyping() {
+	p.T.Helper()
+	p.awaitKeysHandled()
+	time.Sleep(time.Second)
 }
 
 // AwaitIdle waits until the screen contains the wanted texts, all keys are handled, and the controller is

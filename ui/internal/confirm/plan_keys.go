@@ -73,6 +73,15 @@ func (c *Plan) Press(env dialog.Env, k tea.KeyPressMsg) dialog.Outcome {
 	return dialog.Outcome{}
 }
 
+func (c *Plan) UseOf(env dialog.Env, k tea.KeyPressMsg) dialog.KeyUse {
+	if c.needsName() {
+		return dialog.TextKey
+	}
+
+	answers := c.answerOf(env, k.String()) != NotAnswered
+	return dialog.CommandKeyIf(answers || k.String() == "q")
+}
+
 // answerOf returns the answer that a key gives, or NotAnswered. A y keeps the choice of an earlier dialog.
 func (c *Plan) answerOf(env dialog.Env, pressed string) Answer {
 	switch {

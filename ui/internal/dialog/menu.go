@@ -2,6 +2,7 @@ package dialog
 
 import (
 	"cmp"
+	"slices"
 
 	"charm.land/bubbles/v2/key"
 	tea "charm.land/bubbletea/v2"
@@ -123,6 +124,26 @@ func (m *Menu) Press(env Env, k tea.KeyPressMsg) Outcome {
 		m.moveSelection(widget.MovementOf(k))
 	}
 	return Outcome{}
+}
+
+func (m *Menu) UseOf(env Env, k tea.KeyPressMsg) KeyUse {
+	switch k.String() {
+	case "y", "q":
+		return CommandKey
+	case StepThroughKey.Key:
+		m.skipHeadings()
+		return CommandKeyIf(len(m.Items) > 0 && env.OffersStep(m.Items[m.Cursor].OnChoose.Command))
+	}
+
+	if widget.MovementOf(k) != 0 {
+		return UseOfMove(env.Frame.Mode.NeedsConfirmation() && slices.ContainsFunc(m.Items, actsWithoutPlan))
+	}
+	return StrayKey
+}
+
+func actsWithoutPlan(item MenuItem) bool {
+	c := item.OnChoose.Command
+	return c != nil && !command.IsPlanned(c)
 }
 
 func (m *Menu) Keys(env Env) []key.Help {

@@ -67,6 +67,18 @@ func (p *Pages) Press(env Env, k tea.KeyPressMsg) Outcome {
 	return Outcome{}
 }
 
+func (p *Pages) UseOf(_ Env, k tea.KeyPressMsg) KeyUse {
+	switch k.String() {
+	case "q", "N", "o":
+		return CommandKey
+	}
+
+	if widget.MovementOf(k) != 0 {
+		return CursorKey
+	}
+	return StrayKey
+}
+
 func (p *Pages) Keys(Env) []key.Help {
 	return []key.Help{{Key: "↑ ↓ pgup pgdown", Desc: "scroll"}, CloseKey}
 }

@@ -116,6 +116,7 @@ func (d dashboard) showStepView() {
 // quit quits kstate, confirms that, and waits until it has exited.
 func (d dashboard) quit() {
 	d.T.Helper()
+	d.StopTyping()
 	d.press(keyQuit).waitFor("y quit")
 	d.press(keyYes)
 	d.AwaitExit()

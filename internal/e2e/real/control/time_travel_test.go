@@ -46,6 +46,7 @@ func TestRealHangIsReplayedAndForked(t *testing.T) {
 	// Fork there, apply the suggested fix, and compare the copy with the original.
 	replay.press(keyFork).waitFor("COPY", "paused before the same step")
 	replay.press(keyResume).waitFor("RUNNING", "f start broker 3")
+	replay.StopTyping()
 	replay.press(keyFix).waitFor("Fix")
 	replay.press(keyYes).waitFor("0 topics")
 	replay.press(keyCompareFork).waitFor("is being deleted", "does not exist") // in the original, in the copy
@@ -114,6 +115,7 @@ func TestRealDeletionIsSteppedOnTheScreen(t *testing.T) {
 	op.press(keyPresent).waitFor("PAUSED")
 
 	// Finish the real deletion at 20 steps per second.
+	op.StopTyping()
 	op.press(keySlower).waitFor("PAUSED 20/s")
 	op.press(keyResume).waitFor("RUNNING 20/s", "orders was deleted")
 

@@ -79,6 +79,7 @@ func pressPrintableKeys(dashboard *clitest.Pane) {
 func createTopicInLabCopy(dashboard *clitest.Pane) {
 	dashboard.Keys("1", "L")
 	dashboard.Await(clitest.Timeout, "the copy", clitest.ContainsAll(" LAB ", "COPY of"))
+	dashboard.StopTyping()
 	dashboard.AnswerDialog("C", "Create a topic", "rehearsed", "Enter", "y")
 	dashboard.Await(clitest.Timeout, "the topic in the copy", clitest.ContainsAll("topic rehearsed created"))
 	dashboard.Keys("L")
