@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"kstate/internal/util/text"
 	"kstate/model"
 	"kstate/model/znode"
 )
@@ -42,8 +43,38 @@ func (p planner) rollBack() Steps {
 	case p.LacksZooKeeperLogin:
 		return inspect("the rollback works only with the brokers' ZooKeeper login, which kstate lacks: " +
 			"pass --jaas or their certificate, and ask again")
+	case p.dualWriting && len(p.status.UnsyncedBrokers) == 0:
+		return p.afterFullISRs(p.resetZnodes())
 	}
 	return p.resetZnodes()
+}
+
+// afterFullISRs holds steps back while a broker that has just started catches up. If a replica has been behind
+// for longer, it only puts a warning before them.
+//
+// A KRaft controller rewrites state znodes without raising the partition epoch, which in ZooKeeper mode is their
+// version. So after a rollback, a leader's ISR changes can be rejected until it gets a new leader epoch.
+// Kafka: KRaftMigrationZkWriter.handleTopicsSnapshot, KafkaController.tryProcessAlterPartition.
+func (p planner) afterFullISRs(steps Steps) Steps {
+	isCatchingUp := false
+	count, example := p.countPartitions(func(_ string, partition *model.Partition) bool {
+		if partition.Leadership == nil {
+			return false
+		}
+		missing := model.Without(partition.Assignment.Replicas, partition.Leadership.ISR)
+		isCatchingUp = isCatchingUp || slices.ContainsFunc(missing, p.Cluster.IsNewlyRegistered)
+		return len(missing) > 0
+	})
+
+	const why = "after a rollback, a leader may be unable to extend an ISR until the partition's next election"
+	short := fmt.Sprintf("%s, such as %s", text.Plural(count, "partition"), example)
+	switch {
+	case count == 0:
+		return steps
+	case isCatchingUp:
+		return wait(fmt.Sprintf("wait for the full ISR of %s: %s", short, why))
+	}
+	return append(inspect("restore the full ISR of %s, if you can (see kstate audit): %s", short, why), steps...)
 }
 
 // checkHiddenFlags returns the step for controllers that don't reveal their migration flag, as happens
@@ -119,7 +150,7 @@ func (p planner) rollBackWithoutControllers(brokers []int32) Steps {
 func (p planner) afterRollback() Steps {
 	next := p.brokerIDs(HybridMode)[:1]
 	restart := append(p.awaitNewController(), p.restartBrokers(next, ZooKeeperMode, "")...)
-	return firstOf(p.startDownBrokers(ZooKeeperMode), restart)
+	return firstOf(p.startDownBrokers(ZooKeeperMode), p.afterFullISRs(restart))
 }
 
 // controllerReachTime is how long the controller after a rollback may need to reach every broker.

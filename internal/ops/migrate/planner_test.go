@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"kstate/internal/config"
 	"kstate/model"
@@ -345,10 +346,7 @@ func TestPlannerNamesCostOfRestartWithoutSpareReplica(t *testing.T) {
 	for _, tt := range tests {
 		seen := healthyDualWrite().observation()
 		seen.Nodes[2].Settings = map[string]string{config.MinISR: tt.minISR}
-		seen.Cluster.Apply(model.Znode{
-			Path: "/brokers/topics/t",
-			Data: []byte(`{"version":3,"partitions":{"0":` + tt.replicas + `},"topic_id":"fkLVZOomBwqA2buCC5ZTsA"}`),
-		})
+		putPartition(seen, tt.replicas, tt.replicas)
 
 		step := StatusOf(seen).Next[0]
 
@@ -362,14 +360,7 @@ func TestPlannerNamesCostOfRestartWithoutSpareReplica(t *testing.T) {
 func TestPlannerNamesLossOfReplacingLastInSyncReplica(t *testing.T) {
 	for isr, wantLoss := range map[string]bool{"[1]": true, "[2]": false} {
 		seen := healthyDualWrite().withBrokerModes(Down, HybridMode).observation()
-		seen.Cluster.Apply(model.Znode{
-			Path: "/brokers/topics/t",
-			Data: []byte(`{"version":3,"partitions":{"0":[1,2]},"topic_id":"fkLVZOomBwqA2buCC5ZTsA"}`),
-		})
-		seen.Cluster.Apply(model.Znode{
-			Path: "/brokers/topics/t/partitions/0/state",
-			Data: []byte(`{"controller_epoch":7,"leader":-1,"version":1,"leader_epoch":3,"isr":` + isr + `}`),
-		})
+		putPartition(seen, "[1,2]", isr)
 
 		if next := StatusOf(seen).Next.String(); strings.Contains(next, "DATA LOSS") != wantLoss {
 			t.Errorf("ISR %s: got %q, want a loss: %t", isr, next, wantLoss)
@@ -381,6 +372,43 @@ func TestPlannerRemovesMalformedMigrationZnode(t *testing.T) {
 	seen := moment{owner: zkController, migration: "{", modes: bothHybrid, contact: Answered}.observation()
 
 	checkContains(t, StatusOf(seen).Next.String(), "the active one last. Then run kstate migrate back --clean")
+}
+
+func TestRollbackWaitsForFullISRs(t *testing.T) {
+	tests := []struct {
+		isr       string
+		startedAt int64 // of broker 2
+		want      Action
+	}{
+		{"[1,2]", takeoverMillis, StopControllers},
+		{"[1]", takeoverMillis + time.Hour.Milliseconds(), Wait},
+		{"[1]", takeoverMillis, Inspect},
+	}
+	for _, tt := range tests {
+		seen := healthyDualWrite().withAge(time.Hour + time.Second).observation()
+		putPartition(seen, "[1,2]", tt.isr)
+		seen.Cluster.Apply(model.Znode{
+			Path: "/brokers/ids/2",
+			Data: []byte(`{"version":5,"endpoints":["PLAINTEXT://a:1"],"listener_security_protocol_map":{"PLAINTEXT":"PLAINTEXT"}}`),
+			Stat: model.Stat{Ctime: tt.startedAt, EphemeralOwner: anySession},
+		})
+
+		if got := StatusOf(seen).Back.Steps; got[0].Action != tt.want {
+			t.Errorf("ISR %s: got %q, want %s first", tt.isr, got, tt.want)
+		}
+	}
+}
+
+// putPartition adds partition t-0, whose leader is broker 1. The lists are in JSON.
+func putPartition(seen Observation, replicas, isr string) {
+	seen.Cluster.Apply(model.Znode{
+		Path: "/brokers/topics/t",
+		Data: []byte(`{"version":3,"partitions":{"0":` + replicas + `},"topic_id":"fkLVZOomBwqA2buCC5ZTsA"}`),
+	})
+	seen.Cluster.Apply(model.Znode{
+		Path: "/brokers/topics/t/partitions/0/state",
+		Data: []byte(`{"controller_epoch":7,"leader":1,"version":1,"leader_epoch":3,"isr":` + isr + `}`),
+	})
 }
 
 func TestSkippedCopyStaysUntilDisproved(t *testing.T) {
