@@ -2,6 +2,8 @@
 // outcome before it starts, [StatusOf] reports its progress, and [RollbackFacts] determines whether it can
 // be rolled back.
 //
+// Only the planner (planner.go) says which server to stop, start or format, in typed [Steps].
+//
 // Check's rules follow how Kafka 3.9.2 handles each znode. The new controllers wait for the
 // brokers, take over /controller, copy all the metadata and write it back. They then keep ZooKeeper
 // and KRaft in sync while the brokers are restarted. Each fault takes effect at one of these

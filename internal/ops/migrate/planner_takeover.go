@@ -36,7 +36,8 @@ func (p planner) whileControllersMayRun() Steps {
 	case p.has(FlagMissing):
 		return p.restoreFlags()
 	case p.has(BrokerCutOff):
-		return firstOf(p.startDownBrokers(KRaftMode), p.restartBrokers(p.brokerIDs(ZooKeeperMode, HybridMode), KRaftMode, ""))
+		cutOff := p.brokerIDs(ZooKeeperMode, HybridMode)
+		return firstOf(p.startDownBrokers(KRaftMode), p.restartBrokers(cutOff, KRaftMode, ""))
 	case st.stall == stallInFinalizing: // a refusal to finalize needs no second look
 		return p.unblockFinalization()
 	case p.has(Stalled):

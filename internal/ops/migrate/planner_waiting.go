@@ -69,7 +69,8 @@ func (p planner) prepareNextBroker() Steps {
 // awaitTakeover returns the step once every broker runs with the right settings.
 func (p planner) awaitTakeover() Steps {
 	if missing := p.brokersNeverSeen(); len(missing) > 0 {
-		return inspect("find the reassignments to %s, and cancel them: kstate reassign --list", model.NameBrokers(missing))
+		return inspect("find the reassignments to %s, and cancel them: kstate reassign --list",
+			model.NameBrokers(missing))
 	}
 	return wait("wait up to a minute. If nothing happens, ask kstate migrate check what is in the way")
 }

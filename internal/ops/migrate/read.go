@@ -27,7 +27,9 @@ func ReadStatus(ctx context.Context, src source.Source, brokers *client.Client) 
 
 // confirmSuspicions returns status, or a later one if status suspects a danger. A single check can't tell a
 // stall from a step that has just begun, so such a danger counts only if a second check finds it too.
-func confirmSuspicions(ctx context.Context, src source.Source, brokers *client.Client, status *Status) (*Status, error) {
+func confirmSuspicions(
+	ctx context.Context, src source.Source, brokers *client.Client, status *Status,
+) (*Status, error) {
 	if len(status.suspectedNow) == 0 {
 		return status, nil
 	}

@@ -52,7 +52,8 @@ func (b *statusBuilder) rollbackVerdictDuringMigration() Verdict {
 
 	// The topics are about to be deleted, which outweighs the doubts below.
 	if b.copySkipped() {
-		return safeVerdict("and you must, before the topics are deleted from ZooKeeper").withSteps(planner{b}.rollBack())
+		verdict := safeVerdict("and you must, before the topics are deleted from ZooKeeper")
+		return verdict.withSteps(planner{b}.rollBack())
 	}
 
 	// It may have been finalized by controllers that kstate can't see.
