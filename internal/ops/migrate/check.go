@@ -2,6 +2,7 @@ package migrate
 
 import (
 	"slices"
+	"strings"
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
@@ -43,6 +44,10 @@ func Check(snapshot *state.Snapshot, inputs Inputs) *Report {
 	// In dual-write mode the znodes have been copied, so nothing in them can block the migration.
 	if !c.isInDualWrite() {
 		c.checkAllZnodes(inputs)
+	}
+
+	if len(inputs.Dangers) > 0 {
+		c.add("migration-in-trouble", znode.MigrationPath).because(strings.Join(inputs.Dangers, ". "))
 	}
 
 	// The settings come second, because they may disprove a finding about the znodes.

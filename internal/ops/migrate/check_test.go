@@ -47,3 +47,16 @@ func TestCheckPredictsRecordedOutcomes(t *testing.T) {
 		})
 	}
 }
+
+// A migration that is stuck doesn't go through, however sound its znodes are.
+func TestCheckReportsDangersOfRunningMigration(t *testing.T) {
+	seen := moment{owner: zkController, age: pastAllTimeouts, modes: bothHybrid, contact: Answered}.observation()
+	seen.suspectedEarlier = []Danger{Stalled}
+
+	report := Check(healthyClusterWith(t), Inputs{Dangers: StatusOf(seen).urgentDangerTexts()})
+
+	if report.Outcome == GoesThrough || report.count(Error) != 1 {
+		t.Errorf("got outcome %s with findings %+v, want one error", report.Outcome, report.Findings)
+	}
+	checkContains(t, reportText(t, report), "have not created /migration")
+}

@@ -22,6 +22,9 @@ type Inputs struct {
 
 	// Identities lists who may change Kafka's znodes, as scheme:id, for a snapshot that lacks their ACLs.
 	Identities []string
+
+	// Dangers describes what is wrong with a migration that is under way.
+	Dangers []string
 }
 
 // processesWithOverrides returns a copy of the processes, with the overrides applied to each broker

@@ -98,6 +98,15 @@ var topicLossErrorKinds = []rule{
 // clusterZnodeErrorKinds are the faults in /migration, /controller, /controller_epoch and /cluster/id.
 var clusterZnodeErrorKinds = []rule{
 	{
+		kind:       "migration-in-trouble",
+		severity:   Error,
+		stage:      beforeTakeover,
+		subject:    aboutPath,
+		textForOne: "The migration that is under way has a problem",
+		effect:     "It can't go on safely.",
+		fix:        "Take the next step that kstate prints.",
+	},
+	{
 		kind:       "migration-znode-unreadable",
 		severity:   Error,
 		stage:      beforeTakeover,

@@ -44,6 +44,9 @@ func CheckCluster(
 
 	inputs := Inputs{Processes: slices.Clone(files), Overrides: overrides}
 	notChecked := addInputsFromBrokers(ctx, &inputs, seen.Nodes, brokers)
+	if status != nil {
+		inputs.Dangers = status.urgentDangerTexts()
+	}
 	if len(files) == 0 {
 		notChecked = append(notChecked, notCheckedWithoutFiles)
 	}
@@ -97,6 +100,10 @@ func observeForCheck(
 	if err := observeNodes(ctx, brokers, &seen); err != nil {
 		return Observation{}, nil, err
 	}
+	if !anyResponds(seen.Nodes) {
+		err := fmt.Errorf("no broker responds at %s. See: kstate migrate status", brokers.Via)
+		return Observation{}, nil, source.Unknown(err)
+	}
 
 	if live, ok := src.(source.Live); ok {
 		live.Given = voters
@@ -104,6 +111,16 @@ func observeForCheck(
 	}
 	status, err = confirmSuspicions(ctx, src, brokers, StatusOf(seen))
 	return seen, status, err
+}
+
+// urgentDangerTexts describes the dangers that only the nodes show. Check finds the others in the znodes.
+func (st *Status) urgentDangerTexts() (texts []string) {
+	for _, d := range st.Dangers {
+		if d.Urgent() {
+			texts = append(texts, st.dangerText(d))
+		}
+	}
+	return texts
 }
 
 // needsServerSteps reports whether the next steps belong in a check's report. Files are checked days before

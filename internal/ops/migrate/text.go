@@ -58,7 +58,7 @@ func (r *Report) printNext(p *term.Printer) {
 	case len(r.Next) > 0:
 		p.Line()
 		if r.count(Error) > 0 {
-			p.Line(term.Warn.Of("Correct the errors in znodes and files before the next step."))
+			p.Line(term.Warn.Of("Correct any error in a znode or file before the next step."))
 		}
 		r.Next.print(p)
 	case r.Finalized, r.DualWrite:
