@@ -38,7 +38,7 @@ func (b *statusBuilder) obstacleToRollback() string {
 			model.NameBrokers(kraftBrokers)))
 
 	case b.showsRunningController():
-		return b.withFirstSteps("a KRaft controller is running, and would begin again")
+		return b.withFirstSteps("a KRaft controller is running, and would take over again")
 
 	case b.noBrokerResponds():
 		return "no broker answers, so some may run in KRaft mode. kstate migrate status says what to check"

@@ -69,7 +69,7 @@ func testForeignControllerIsLeftAlone(t *testing.T, controller, wantShownID stri
 	texttest.CheckInOrder(t, status,
 		"controller 3001 at "+controller+" has another cluster id ("+wantShownID+") than ZooKeeper (ours)",
 		"Next: check whether you meant",
-		"if they serve no other cluster, stop controller 3001",
+		"if the controllers serve no other cluster, stop controller 3001",
 		"--cluster-id=ours")
 	checkAbsent(t, status, "Go back: yes", "restart controller")
 	checkAbsent(t, rollbackObstacle, "Stop controller")

@@ -45,7 +45,8 @@ func observeNodesWith(ctx context.Context, brokers *client.Client, obs *Observat
 	obs.Nodes, err = askBrokersOfCluster(ctx, brokers, inputs.clusterID, inputs.registered)
 
 	// Controllers with a new log shut down every broker, and only they can show that this has happened.
-	if obs.Nodes != nil && err != nil && inputs.kraftOwnsController {
+	isUnderWay := inputs.kraftOwnsController || inputs.migration != nil
+	if obs.Nodes != nil && err != nil && isUnderWay {
 		if len(configuredControllers(inputs.fileSettings)) == 0 {
 			return fmt.Errorf("%w. If all brokers are down, start nothing yet: "+
 				"add --properties with a controller's file, so that kstate can ask the controllers", err)

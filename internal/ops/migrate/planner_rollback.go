@@ -123,7 +123,7 @@ func (p planner) afterSkippedCopy() Steps {
 
 	unusable := slices.Concat(p.brokerIDs(KRaftMode, Down), p.brokersShutDownByNewLog())
 	slices.Sort(unusable)
-	return append(stop, p.rollBackWithoutControllers(unusable).adding(finishFirst)...)
+	return append(stop.adding(finishFirst), p.rollBackWithoutControllers(unusable)...)
 }
 
 // brokersShutDownByNewLog returns the brokers that still respond, but are shutting down because the leader's log

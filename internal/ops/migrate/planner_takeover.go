@@ -103,7 +103,8 @@ func (p planner) advanceDualWrite() Steps {
 
 	remaining := slices.DeleteFunc(slices.Clone(p.status.Controllers), Controller.lacksMigrationFlag)
 	return p.restartControllers(remaining, KRaftMode).
-		adding("That finalizes the migration: the way back ends as soon as a controller without the flag is active")
+		adding("That finalizes the migration: the way back ends as soon as a controller without the flag is active").
+		adding("Stay in dual-write for as long as you may want to roll back")
 }
 
 // afterFinalizing returns the next steps towards switching ZooKeeper off.

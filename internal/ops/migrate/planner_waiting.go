@@ -112,21 +112,20 @@ func (p planner) reattachBrokers() Steps {
 	procedure := slices.Concat(
 		p.stopControllers(),
 		p.discardBrokersLogCopies(detached),
-		startControllers(p.status.Controllers, HybridMode).adding(finishFirst),
+		startControllers(p.status.Controllers, HybridMode),
 	)
-	return append(look, procedure.onlyIf(IfLogReplaced)...)
+	return append(look.adding(finishFirst), procedure.onlyIf(IfLogReplaced)...)
 }
 
-// finishFirst ends a procedure whose progress doesn't show in the cluster.
-const finishFirst = "Finish all of these steps before you ask again, because kstate can't see how far you have come"
+// finishFirst introduces a procedure whose progress doesn't show in the cluster.
+const finishFirst = "Finish the steps below before you ask again, because kstate can't see how far you have come"
 
 // formatAgain returns the one procedure that gives the controllers a new metadata log. It begins with a
 // check, because kstate may have been given the addresses of a working cluster.
 func (p planner) formatAgain() Steps {
 	st := p.status
-	check := inspect("check whether you meant %s for this cluster, and that kstate reads their live ZooKeeper: "+
-		"see --zookeeper, and controller.quorum.voters in --properties and on the brokers",
-		st.Controllers.withAddresses())
+	check := inspect("check whether you meant %s for this cluster, and that --zookeeper is its live ZooKeeper, "+
+		"because a format erases the metadata log", st.Controllers.withAddresses())
 
 	procedure := p.stopControllers()
 	if p.has(MigrationLeftBehind) { // the new log would skip the copy
@@ -136,9 +135,9 @@ func (p planner) formatAgain() Steps {
 		procedure,
 		p.discardBrokersLogCopies(p.brokerIDs(HybridMode)),
 		p.formatControllers(),
-		startControllers(st.Controllers, HybridMode).adding(finishFirst),
+		startControllers(st.Controllers, HybridMode),
 	)
-	return append(check, procedure.onlyIf(IfNoOtherCluster)...)
+	return append(check.adding(finishFirst), procedure.onlyIf(IfNoOtherCluster)...)
 }
 
 // discardBrokersLogCopies returns the step that makes brokers forget the metadata log, or nil if there are none.

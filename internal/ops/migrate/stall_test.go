@@ -66,13 +66,13 @@ func TestStatusDetectsStalls(t *testing.T) {
 			want: []string{
 				"earlier migration",
 				"Next: check",
-				"if they serve no other cluster, stop controllers",
+				"Finish the steps below",
+				"if the controllers serve no other cluster, stop controllers",
 				"then wait 51 s",
 				"then restart brokers 1 and 2",
 				"meta.properties",
 				"format them",
 				"then start controllers",
-				"Finish all of these steps",
 			},
 		},
 		{

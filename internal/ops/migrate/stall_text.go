@@ -38,6 +38,9 @@ func (st *Status) stallText() string {
 			"They may lack the brokers' ZooKeeper login (NoAuth), a zookeeper.connect that works, or the migration flag"
 
 	case stallNoTakeover:
+		if len(st.Controllers) > 0 && !st.Controllers.has(Controller.isRunning) {
+			return "Every broker is ready, but no KRaft controller answers, and the migration does not begin"
+		}
 		return "Every broker is ready, and the migration does not begin. " +
 			"The KRaft controllers may lack the brokers' ZooKeeper login (NoAuth), " +
 			"have no leader, have the log of an earlier migration, or fail to read a znode"

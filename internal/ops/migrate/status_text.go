@@ -191,9 +191,13 @@ func (st *Status) printAdvice(p *term.Printer) {
 // print prints the steps after "Next:", each in a paragraph of its own.
 func (steps Steps) print(p *term.Printer) {
 	label := "Next: "
-	for _, sentence := range steps.sentences() {
+	margin := strings.Repeat(" ", len(label))
+	for i, sentence := range steps.sentences() {
+		if steps.continues(i) && len(steps[i].If) > 0 {
+			label += "  " // the step stands under its condition
+		}
 		p.Item(term.Good.Of(label), term.Plain.Of(sentence))
-		label = strings.Repeat(" ", len(label))
+		label = margin
 	}
 }
 

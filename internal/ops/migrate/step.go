@@ -50,7 +50,7 @@ var conditionClauses = map[Condition]string{
 	IfRollingBack:    "you are rolling back",
 	IfNeverFinalized: "no controller ever ran without the migration flag",
 	IfFinalized:      "it is finalized",
-	IfNoOtherCluster: "they serve no other cluster",
+	IfNoOtherCluster: "the controllers serve no other cluster",
 	IfUnresponsive:   "there is no answer there either",
 	IfLogKept:        "the controllers were not formatted again",
 	IfLogReplaced:    "the controllers were formatted again",
@@ -111,7 +111,7 @@ func (steps Steps) sentences() []string {
 	sentences := make([]string, len(steps))
 	for i, step := range steps {
 		switch {
-		case i > 0 && slices.Equal(step.If, steps[i-1].If):
+		case steps.continues(i):
 			sentences[i] = "then " + step.Text
 		case len(step.If) > 0:
 			sentences[i] = fmt.Sprintf("if %s, %s", joinClauses(step.If), step.Text)
@@ -121,6 +121,9 @@ func (steps Steps) sentences() []string {
 	}
 	return sentences
 }
+
+// continues reports whether step i has the same conditions as the one before it.
+func (steps Steps) continues(i int) bool { return i > 0 && slices.Equal(steps[i].If, steps[i-1].If) }
 
 func joinClauses(conditions []Condition) string {
 	var clauses []string
