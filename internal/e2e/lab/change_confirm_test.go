@@ -55,7 +55,7 @@ func TestDeletionNeedsConfirmationAndAuditLog(t *testing.T) {
 func TestYesDoesNotAcceptUnnamedLoss(t *testing.T) {
 	store, op := servePlainCluster(t)
 	topic, marker := clitest.PlainClusterTopic(t)
-	cancel := "topics delete --cancel --timeout 0 " + topic
+	cancel := "topics delete --cancel --zookeeper-only --timeout 0 " + topic // the cluster has only znodes
 	op.apply(clitest.ExitOK, "topics delete --timeout 0 "+topic)
 
 	// No variable can stand in for the flag.
