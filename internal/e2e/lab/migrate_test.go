@@ -77,7 +77,7 @@ func TestMigrateCheck(t *testing.T) {
 
 error    Broker 4 is down but hosts replicas
          The new controllers will wait for every broker that has a replica.
-         Fix: Start it. If it is gone for good, move its replicas to other brokers.
+         Fix: It must be up, or its replicas must move to other brokers. kstate audit shows how.
 
 error    A quota in /config/users/alice is not a number: producer_byte_rate
 `,
