@@ -76,7 +76,7 @@ func testInterruptedDeletion(t *testing.T, version string) {
 
 	// Cancelling a deletion also moves the controller.
 	logged.resetForNewController()
-	kstate("topics", "delete", "orders", "--cancel", "--accept-data-loss")
+	kstate("topics", "delete", "orders", "--cancel", "--accept-data-loss", "--zookeeper-only") // kstate has no login
 	waitForStage(deletionStage{name: "the cancellation", wantAbsent: "topicsToBeDeleted"})
 
 	cluster.Put(znode.DeleteTopicPath("orders"), "")
