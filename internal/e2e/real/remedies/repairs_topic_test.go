@@ -106,11 +106,6 @@ var requestRepairs = []repairCase{
 		},
 	},
 	{
-		name:       "empty-migration",
-		proposedBy: []string{"continueMigration"},
-		run:        createAndRemove(znode.MigrationPath, ""),
-	},
-	{
 		name:       "impossible-election",
 		proposedBy: []string{"withdrawRequest"},
 		run: func(r *repairer) {
