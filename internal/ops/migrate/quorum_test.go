@@ -148,7 +148,8 @@ func (c *quorumCheck) checkLostQuorum() {
 
 	anyStopped := c.scenario.count(stopped) > 0
 	if anyStopped && c.hasNoProblem() {
-		c.require(!strings.HasPrefix(next, "restart"), "no advice to restart, which could cost the quorum")
+		restarts := plannedCase{steps: c.status.Next}.has(RestartBrokers, RestartControllers)
+		c.require(!restarts, "no advice to restart, which could cost the quorum")
 	}
 }
 
